@@ -69,7 +69,7 @@ final class Effects implements Effect.Handler {
 
     @Override
     public void on(Effect.Proposed proposed) {
-        group.requests.proposed(proposed);
+        // Requests noted the position when it proposed the batch.
     }
 
     @Override

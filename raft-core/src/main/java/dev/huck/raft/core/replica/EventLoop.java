@@ -258,7 +258,7 @@ public final class EventLoop {
         group.heldBack.release(group.peers::send);
         group.observer.turned(raft);
         scheduleTick();
-        group.requests.allow(group.patience);
+        group.requests.endTurn(group.patience);
     }
 
     /** Tells all members about this start, so that they recognise older copies of this directory. */

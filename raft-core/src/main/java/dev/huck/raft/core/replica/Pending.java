@@ -6,6 +6,7 @@ import dev.huck.raft.core.contract.Request;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -18,16 +19,15 @@ import org.jspecify.annotations.Nullable;
 final class Pending {
     private final Map<Long, Batch> handed = new HashMap<>();
     private final ArrayDeque<Proposed> proposed = new ArrayDeque<>();
-    private long numbers;
+    private long turn;
 
     private record Batch(List<Request> requests, long deadline) {}
 
-    private record Proposed(LogPosition position, List<Request> requests, long deadline) {}
+    private record Proposed(LogPosition position, List<Request> requests, long deadline, long turn) {}
 
-    /** Adds requests that are passed to the core. */
-    long hand(List<Request> requests, long deadline) {
-        handed.put(++numbers, new Batch(requests, deadline));
-        return numbers;
+    /** Adds requests for which an effect will bring the outcome: reads, and writes that the core has rejected. */
+    void hand(long batch, List<Request> requests, long deadline) {
+        handed.put(batch, new Batch(requests, deadline));
     }
 
     /** Removes a batch whose outcome is known; null if it has already timed out. */
@@ -37,11 +37,14 @@ final class Pending {
         return found == null ? null : found.requests;
     }
 
-    void proposed(long batch, LogPosition position) {
-        Batch found = handed.remove(batch);
-        if (found != null) {
-            proposed.addLast(new Proposed(position, found.requests, found.deadline));
-        }
+    /** Adds writes that the core has appended to its log. */
+    void proposed(LogPosition position, List<Request> requests, long deadline) {
+        proposed.addLast(new Proposed(position, requests, deadline, turn));
+    }
+
+    /** The core's effects have been carried out. */
+    void endTurn() {
+        turn++;
     }
 
     /** Removes the requests of a committed entry, by ordinal; null if it was proposed on another node. */
@@ -58,11 +61,22 @@ final class Pending {
         return found;
     }
 
-    /** Removes requests whose entries were overwritten on this node. The entries may still exist on others. */
+    /**
+     * Removes requests whose entries were overwritten in this node's log store. The entries may still exist on others. Those
+     * of the current turn stay: they have not reached the store yet.
+     */
     List<Request> overwritten(long from) {
         List<Request> lost = new ArrayList<>();
-        while (!proposed.isEmpty() && proposed.getLast().position.index() >= from) {
-            lost.addAll(0, proposed.removeLast().requests);
+        for (Iterator<Proposed> newest = proposed.descendingIterator(); newest.hasNext(); ) {
+            Proposed each = newest.next();
+            if (each.turn == turn) {
+                continue;
+            }
+            if (each.position.index() < from) {
+                break;
+            }
+            lost.addAll(0, each.requests);
+            newest.remove();
         }
         return lost;
     }

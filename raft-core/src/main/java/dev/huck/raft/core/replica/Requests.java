@@ -6,6 +6,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.cluster.Configuration;
 import dev.huck.raft.core.cluster.Rejection;
 import dev.huck.raft.core.consensus.Effect;
@@ -71,6 +72,8 @@ public final class Requests {
     private List<Request> reads = new ArrayList<>();
     private final Consumer<Runnable> turns;
     private boolean sweeping;
+    /** Number of the last batch of writes or reads that the core was given. */
+    private long batches;
     /** Batch number of the pending question about the commit index, less than 0; 0 for none. */
     private long question;
 
@@ -155,8 +158,9 @@ public final class Requests {
         }
     }
 
-    /** Sets how many requests may wait in the mailbox. Called at the end of each turn. */
-    void allow(Patience patience) {
+    /** The turn's effects have been carried out. Sets how many requests may wait in the mailbox. */
+    void endTurn(Patience patience) {
+        pending.endTurn();
         int mostWrites = group.patience(writes.size(), COMMANDS_AN_ENTRY, environment.nanoTime());
         patience.allow(mostWrites, raft.confirmsReads() ? Integer.MAX_VALUE : 0);
     }
@@ -185,15 +189,13 @@ public final class Requests {
                 break;
             }
             writesBytes -= bytes;
-            long batch = pending.hand(next, deadline + raft.limits().patienceFor(bytes));
-            raft.step(
-                    now,
-                    new Event.Propose(
-                            batch,
-                            commands,
-                            environment.wallNanos(),
-                            environment.random().nextLong(),
-                            encoded));
+            Event.Propose propose = new Event.Propose(
+                    ++batches,
+                    commands,
+                    environment.wallNanos(),
+                    environment.random().nextLong(),
+                    encoded);
+            propose(propose, next, now, deadline + raft.limits().patienceFor(bytes));
             group.leave(next.size(), now);
             from += next.size();
         }
@@ -201,6 +203,18 @@ public final class Requests {
             writes = new ArrayList<>(writes.subList(from, writes.size()));
             writesSince = now;
             writesBytes = writes.isEmpty() ? 0 : writesBytes; // Some may have been removed meanwhile.
+        }
+    }
+
+    /** The core appends an entry at once, or rejects the batch and says why in an effect. */
+    private void propose(Event.Propose event, List<Request> requests, long now, long deadline) {
+        long before = raft.last().index();
+        raft.step(now, event);
+        LogPosition last = raft.last();
+        if (last.index() > before) {
+            pending.proposed(last, requests, deadline);
+        } else {
+            pending.hand(event.batch(), requests, deadline);
         }
     }
 
@@ -339,12 +353,9 @@ public final class Requests {
         }
         if (!confirmed.isEmpty()) {
             boolean anywhere = options.followerReads() || options.forward();
-            raft.step(now, new Event.Read(pending.hand(confirmed, deadline), anywhere));
+            pending.hand(++batches, confirmed, deadline);
+            raft.step(now, new Event.Read(batches, anywhere));
         }
-    }
-
-    void proposed(Effect.Proposed proposed) {
-        pending.proposed(proposed.batch(), proposed.position());
     }
 
     void rejected(Effect.Rejected rejected) {
@@ -413,6 +424,7 @@ public final class Requests {
         writes = new ArrayList<>();
         fail(reads, "CLUSTERDOWN the node is stopping; nothing was read");
         reads = new ArrayList<>();
+        pending.endTurn(); // An exception may have cut the last one short.
         fail(pending.overwritten(0), UNKNOWN);
         fail(pending.undecided(), "CLUSTERDOWN the node is stopping; nothing was read");
     }

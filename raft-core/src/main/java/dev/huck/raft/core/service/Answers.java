@@ -112,12 +112,6 @@ public final class Answers {
         dispatcher.released(write, !write.forward); // A forwarded one comes back when its link ends.
     }
 
-    /** Something else than a client's command is about to keep the machine busy. */
-    void pause() {
-        times.pause();
-    }
-
-    /** Sends on what needs the log or the leader. */
     Dispatcher dispatcher() {
         return dispatcher;
     }

@@ -21,6 +21,7 @@ final class EntryRunner {
     private final CommandRunner commands;
     private final Writes writes;
     private final Answers answers;
+    private final CommandTimes times;
     private final Wakeups wakeups;
     private final Rebuild rebuild;
     private final Metrics metrics;
@@ -50,6 +51,7 @@ final class EntryRunner {
         this.commands = commands;
         this.writes = writes;
         this.answers = answers;
+        this.times = answers.times();
         this.wakeups = wakeups;
         this.rebuild = rebuild;
         this.metrics = metrics;
@@ -122,7 +124,7 @@ final class EntryRunner {
                 Entries.stamp(entry.payload()),
                 Entries.seed(entry.payload()),
                 state.readContext().nanos());
-        answers.pause();
+        times.pause();
         int count = 0;
         for (; next(calls); count++) {
             context.moveTo(count);
@@ -131,15 +133,15 @@ final class EntryRunner {
             operation = operation == null ? answers.dispatcher().find(calls) : operation;
             if (operation == null || !writes.answer(operation, calls, context)) {
                 commands.run(calls, context, null, commands.nowhere(), null);
-                answers.pause();
+                times.pause();
             }
             if (context.hasConsequences()) {
                 wakeups.follow(context);
-                answers.pause();
+                times.pause();
             }
             if (calls.isEngines()) {
                 followEngines(calls.command());
-                answers.pause();
+                times.pause();
             }
             state.ran(entry.index(), context.nanos());
         }
