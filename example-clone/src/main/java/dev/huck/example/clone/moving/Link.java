@@ -79,7 +79,7 @@ final class Link extends RedisSocketReplicator {
             public Object parse(OffsetHandler counter) throws IOException { // Only commands are read with this one.
                 long[] length = {0};
                 if (!(super.parse((OffsetHandler) bytes -> length[0] = bytes) instanceof Object[] words)) {
-                    throw new IOException("it has sent something that is no command");
+                    throw new IOException("it has sent something that is not a command");
                 }
                 Command command = Command.of(
                         new String((byte[]) words[0], StandardCharsets.UTF_8),

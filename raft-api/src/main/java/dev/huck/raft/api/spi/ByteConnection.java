@@ -29,7 +29,7 @@ public interface ByteConnection {
     Client client();
 
     /**
-     * The node that the client has connected to, for what is no command: its state, health and metrics.
+     * The node that the client has connected to, for anything but commands: its state, health and metrics.
      *
      * @return the running node
      */

@@ -23,7 +23,7 @@ final class Leader implements RoleState {
     private long proposedBytes;
     private long heartbeatAt;
     private final long openedAt;
-    private long transferTo;
+    private long transferee;
     private long transferUntil;
     private boolean offered;
     /** Voters that did not take over although this node offered them leadership because it can't do its work itself. */
@@ -62,12 +62,12 @@ final class Leader implements RoleState {
     }
 
     boolean isHandingOver() {
-        return transferTo != 0;
+        return transferee != 0;
     }
 
-    /** To whom; 0 for nobody. */
+    /** Its store id; 0 for none. */
     long transferee() {
-        return transferTo;
+        return transferee;
     }
 
     @Override
@@ -78,9 +78,9 @@ final class Leader implements RoleState {
             raft.becomeFollower(raft.term); // Goes silent, so that a node that can reach the quorum may take over.
             return;
         }
-        if (transferTo != 0 && raft.now >= transferUntil) {
-            declined.add(transferTo);
-            transferTo = 0;
+        if (transferee != 0 && raft.now >= transferUntil) {
+            declined.add(transferee);
+            transferee = 0;
         }
         if (isStalled(2) || isOfNoUse()) {
             raft.becomeFollower(raft.term);
@@ -126,14 +126,14 @@ final class Leader implements RoleState {
             return false;
         }
         transfer(0);
-        return transferTo == 0;
+        return transferee == 0;
     }
 
     private void beat() {
         heartbeatAt = raft.now + raft.settings().heartbeatNanos();
         replication.heartbeat();
-        if (transferTo != 0 && offered) {
-            raft.send(new TimeoutNow(raft.self, transferTo, raft.term)); // The first may have been lost.
+        if (transferee != 0 && offered) {
+            raft.send(new TimeoutNow(raft.self, transferee, raft.term)); // The first may have been lost.
         }
     }
 
@@ -145,10 +145,10 @@ final class Leader implements RoleState {
         }
         reads.flush();
         replication.flush();
-        if (transferTo != 0 && !offered && replication.matchOf(transferTo) == raft.log.lastIndex()) {
+        if (transferee != 0 && !offered && replication.matchOf(transferee) == raft.log.lastIndex()) {
             offered = true;
             leaseVoided = true;
-            raft.send(new TimeoutNow(raft.self, transferTo, raft.term));
+            raft.send(new TimeoutNow(raft.self, transferee, raft.term));
         }
     }
 
@@ -158,7 +158,7 @@ final class Leader implements RoleState {
         while (!proposed.isEmpty() && proposed.getFirst()[0] <= done) {
             proposedBytes -= proposed.removeFirst()[1];
         }
-        if (transferTo != 0) {
+        if (transferee != 0) {
             raft.outbox.add(new Effect.Rejected(propose.batch(), Rejection.TRANSFERRING));
         } else if (proposedBytes > raft.limits.budgetBytes()) {
             raft.outbox.add(new Effect.Rejected(propose.batch(), Rejection.BUSY));
@@ -228,11 +228,11 @@ final class Leader implements RoleState {
      * @param to the transferee, if it may lead; 0 for the voter that has most of the log
      */
     void transfer(long to) {
-        if (transferTo == 0) {
+        if (transferee == 0) {
             if (!raft.applying.isDistrusted()) {
                 declined.clear(); // A voter that declined before may be able to take over by now.
             }
-            transferTo = to == 0 ? replication.mostUpToDateVoter(declined) : replication.mayTakeOver(to) ? to : 0;
+            transferee = to == 0 ? replication.mostUpToDateVoter(declined) : replication.mayTakeOver(to) ? to : 0;
             offered = false;
             transferUntil = raft.now + raft.settings().electionMinNanos();
         }
@@ -279,7 +279,7 @@ final class Leader implements RoleState {
      */
     long leaseUntil() {
         boolean votes = raft.configuration().isVoter(raft.self);
-        if (!hasOpened() || leaseVoided || transferTo != 0 || !votes) {
+        if (!hasOpened() || leaseVoided || transferee != 0 || !votes) {
             return raft.now - 1;
         }
         if (raft.configuration().isSoleVoter(raft.self)) {

@@ -62,9 +62,9 @@ public interface Cluster {
     }
 
     /**
-     * For whom this node waits before there can be a cluster.
+     * Which nodes this one waits for before there can be a cluster.
      *
-     * @return for people; empty by default, and if it does not
+     * @return a text for operators; empty by default, and if it is not waiting
      */
     default String awaits() {
         return "";

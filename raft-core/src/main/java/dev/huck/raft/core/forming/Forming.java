@@ -361,7 +361,7 @@ public final class Forming {
                 : "this node waits for " + found + " to agree on a cluster";
     }
 
-    /** For whom this node waits; empty if it belongs to a cluster, or only looks for one. Any thread. */
+    /** Which nodes this one waits for; empty if it belongs to a cluster, or only looks for one. Any thread. */
     public String awaits() {
         return note.text();
     }

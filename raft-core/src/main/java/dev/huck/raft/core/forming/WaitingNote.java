@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** For whom a node waits: for clients and health checks, and in the log when it changes, and rarely otherwise. */
+/** Says which nodes this one waits for, to clients and health checks. Logged when it changes, and rarely otherwise. */
 final class WaitingNote {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     /** Nodes that start at the same time find each other one after another: not each is worth a line. */

@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Carries out what {@link Forming} decides. Loop stage only. */
 final class FormingHost implements Forming.Host {
-    /** The leader of the first term, of whom nobody hears again. */
+    /** The leader of the first term, which is never heard from again. */
     private static final long NOBODY = -1;
 
     private final Group group;

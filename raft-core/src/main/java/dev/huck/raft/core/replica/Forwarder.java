@@ -106,7 +106,7 @@ final class Forwarder {
 
     /** What is known of a connection. Replies may be lost, so a later command may be answered before an earlier one. */
     private static final class Sender {
-        int inFlight;
+        int inflight;
         /** The last place that was answered: earlier commands can't be sent again, as they would take effect after it. */
         long answered = -1;
     }
@@ -278,7 +278,7 @@ final class Forwarder {
                 bytes += request.cost();
                 sentBytes += request.cost();
                 sent.put(place, next);
-                senders.computeIfAbsent(request.connection(), none -> new Sender()).inFlight++;
+                senders.computeIfAbsent(request.connection(), none -> new Sender()).inflight++;
                 order.addLast(place);
                 place++;
             }
@@ -331,7 +331,7 @@ final class Forwarder {
     private void ended(long connection, long at) {
         Sender sender = Objects.requireNonNull(senders.get(connection));
         sender.answered = Math.max(sender.answered, at);
-        if (--sender.inFlight == 0) {
+        if (--sender.inflight == 0) {
             senders.remove(connection);
         }
     }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file {@code pledge}: what a node without a cluster has committed itself to while it forms one with others. It is gone once
- * the node belongs to a cluster. Format (4 bytes), the node's store id (8), whom it promised to (8), that one's name (length 4,
+ * the node belongs to a cluster. Format (4 bytes), the node's store id (8), the awaited node's id (8) and name (length 4,
  * UTF-8), the new cluster's id (8), its first entry (length 4, payload), CRC32C of all this (4). Numbers are big-endian.
  *
  * <p><b>Durability.</b> Whole and synced, its name too, when {@link #write} returns.
@@ -29,8 +29,8 @@ public final class PledgeFile {
     /**
      * What the node has committed itself to: to wait for another's cluster, or to found this one.
      *
-     * @param promisedTo store id of whom it waits for; 0 if it founds
-     * @param name of whom it waits for, for people
+     * @param promisedTo store id of the node that it waits for; 0 if it founds a cluster
+     * @param name of that node, for messages
      * @param cluster id of the cluster that it founds; 0 if it waits
      * @param first payload of that cluster's first entry, which names the members; empty if it waits
      */

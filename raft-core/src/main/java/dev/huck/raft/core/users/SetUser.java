@@ -30,7 +30,7 @@ public final class SetUser {
     }
 
     /**
-     * Checks rules as far as that is possible without the user, whom earlier commands may still be about to change.
+     * Checks rules as far as that is possible without the user, which earlier commands may still change.
      *
      * @param rules as clients send them
      * @param known the commands that may be named

@@ -13,7 +13,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * Dissertation §4.2.1: who is to vote has caught up, and is there. A learner that had caught up long ago is promoted at once
+ * Dissertation §4.2.1: a new voter must be caught up and reachable. A learner that had caught up long ago is promoted at once
  * if it still keeps up, and waits as a newcomer if it does not. Three others vote, so none of this is for want of a quorum.
  */
 class CatchingUpTest {
