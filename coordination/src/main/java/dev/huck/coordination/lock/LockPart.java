@@ -20,7 +20,7 @@ public final class LockPart implements Part {
 
     final Topics topics = new Topics();
     final Locks locks = new Locks(topics);
-    private final Supplier<UUID> ids;
+    private final OwnSession ownSession;
 
     /** Creates the part; nothing is locked. */
     public LockPart() {
@@ -33,7 +33,7 @@ public final class LockPart implements Part {
      * @param ids for the sessions that commands have of their own; called by any thread
      */
     LockPart(Supplier<UUID> ids) {
-        this.ids = ids;
+        this.ownSession = new OwnSession(ids);
     }
 
     @Override
@@ -43,12 +43,12 @@ public final class LockPart implements Part {
 
     @Override
     public void declare(CommandTable.Builder table) {
-        new LockTable(locks, topics).declare(table);
+        new LockTable(locks, topics, ownSession).declare(table);
     }
 
     @Override
     public Command complete(Caller caller, Command command) {
-        return OwnSession.complete(caller, command, ids);
+        return ownSession.complete(caller, command);
     }
 
     @Override

@@ -23,14 +23,16 @@ final class LockTable {
 
     private final Locks locks;
     private final Topics topics;
+    private final OwnSession ownSession;
     private final Acquisition acquisition;
     private final ClaimCommands claims;
     private final SessionCommands sessions;
 
-    LockTable(Locks locks, Topics topics) {
+    LockTable(Locks locks, Topics topics, OwnSession ownSession) {
         Report report = new Report(locks);
         this.locks = locks;
         this.topics = topics;
+        this.ownSession = ownSession;
         this.acquisition = new Acquisition(locks);
         this.claims = new ClaimCommands(locks, report);
         this.sessions = new SessionCommands(locks, report);
@@ -105,6 +107,7 @@ final class LockTable {
         WriteHandler handler = (context, command, reply) -> acquisition.run(Demand.of(kind, command), context, reply);
         String[] syntax = Stream.concat(Stream.of("path", argument), Arrays.stream(OPTIONS))
                 .toArray(String[]::new);
+        ownSession.add(name, kind);
         table.blocking(
                 name,
                 atLeast(Demand.fixed(kind)),

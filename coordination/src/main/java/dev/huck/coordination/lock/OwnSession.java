@@ -3,6 +3,7 @@ package dev.huck.coordination.lock;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,21 +15,26 @@ import java.util.function.Supplier;
  * the id, because the command has to find the session again after it has waited.
  */
 final class OwnSession {
-    private static final Map<String, Kind> ACQUIRING = Map.of(
-            "lock acquire", Kind.LOCK,
-            "election campaign", Kind.ELECTION,
-            "semaphore acquire", Kind.SEMAPHORE,
-            "barrier await", Kind.BARRIER,
-            "barrier enter", Kind.DOUBLE_BARRIER);
+    /** By their full names. Filled before the first command arrives. */
+    private final Map<String, Kind> acquiring = new HashMap<>();
 
-    private OwnSession() {}
+    private final Supplier<UUID> ids;
+
+    OwnSession(Supplier<UUID> ids) {
+        this.ids = ids;
+    }
+
+    /** Adds a subcommand that acquires something, such as {@code lock|acquire}. */
+    void add(String name, Kind kind) {
+        acquiring.put(name, kind);
+    }
 
     /** @return the command itself if it needs nothing, or is invalid */
-    static Command complete(Caller caller, Command command, Supplier<UUID> ids) {
+    Command complete(Caller caller, Command command) {
         if (command.count() == 0) {
             return command;
         }
-        Kind kind = ACQUIRING.get(command.name() + " " + command.string(0).toLowerCase(Locale.ROOT));
+        Kind kind = acquiring.get(command.name() + "|" + command.string(0).toLowerCase(Locale.ROOT));
         if (kind == null || command.count() < Demand.fixed(kind)) {
             return command;
         }

@@ -12,7 +12,6 @@ import dev.huck.raft.api.Permission;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import java.io.IOException;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,21 +21,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScriptUser {
     private static final String AS = "script-as";
-    private static final Set<String> RUNS = Set.of("eval", "eval_ro", "evalsha", "evalsha_ro", "fcall", "fcall_ro");
     private static final String DENIED = "ERR The user executing the script can't ";
 
     private CommandTable commands = CommandTable.EMPTY;
     /** Null for one who may do everything. */
     private @Nullable String name;
 
-    /** Whether a command runs a script or a function. */
-    static boolean runsScript(Command command) {
-        return RUNS.contains(command.name());
-    }
-
     /** Returns what has to be in the log in place of a client's command; null if that can stay as it is. */
     public static @Nullable Command withName(Caller caller, Command command) {
-        String user = runsScript(command) ? caller.limitedUser() : null;
+        String user = RunCommand.includes(command) ? caller.limitedUser() : null;
         if (user == null) {
             return null;
         }
@@ -68,7 +61,7 @@ public final class ScriptUser {
 
     private void checkCarried(Command whole) {
         Command carried = whole.carried(1);
-        CommandSpec spec = runsScript(carried) ? commands.spec(carried) : null;
+        CommandSpec spec = RunCommand.includes(carried) ? commands.spec(carried) : null;
         if (spec == null) {
             throw new CommandException("ERR '" + AS + "' takes only commands that run a script");
         }

@@ -8,15 +8,16 @@ import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Queues;
 import dev.huck.example.clone.data.Upgrade;
 import dev.huck.example.clone.memory.Eviction;
+import dev.huck.example.clone.scripts.RunCommand.Target;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.WriteHandler;
 import dev.huck.raft.api.spi.ScriptEngine;
 import dev.huck.raft.api.spi.ScriptEngine.Function;
 import dev.huck.raft.api.spi.ScriptEngine.Script;
@@ -32,8 +33,6 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code EVAL} and what belongs to it. A script is one entry of the log, and runs on every node. */
 public final class Scripts {
-    private static final String[] RUN_FLAGS = {"noscript", "stale", "skip_monitor", "no_mandatory_keys"};
-
     private static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
 
     private final Database database;
@@ -55,12 +54,9 @@ public final class Scripts {
 
     public void declare(CommandTable.Builder table) {
         table.group("scripting", "@scripting");
-        declareRun(table, "eval", "Runs a script.", "script");
-        declareRun(table, "eval_ro", "Runs a script that only reads.", "script");
-        declareRun(table, "evalsha", "Runs a script that the nodes know.", "sha1");
-        declareRun(table, "evalsha_ro", "Runs a script that the nodes know and that only reads.", "sha1");
-        declareCall(table, "fcall", "Calls a function of a library.");
-        declareCall(table, "fcall_ro", "Calls a function that only reads.");
+        for (RunCommand each : RunCommand.values()) {
+            declare(table, each);
+        }
         user.declare(table);
         table.container("script", "Commands for the scripts that the nodes know.");
         table.write("script|load", arity(2), this::load, spec -> CommandSpec.of("script|load", arity(2))
@@ -82,29 +78,15 @@ public final class Scripts {
         new Functions(this, libraries).declare(table);
     }
 
-    private void declareRun(CommandTable.Builder table, String name, String help, String script) {
-        boolean isReadOnly = name.endsWith("_ro");
-        table.write(
-                name, atLeast(2), (context, command, reply) -> run(context, command, reply, isReadOnly), spec -> run(
-                                name, isReadOnly)
-                        .check(Scripts::checkKeys)
-                        .help(help, script, "numkeys", "[key ...]", "[arg ...]"));
-    }
-
-    private void declareCall(CommandTable.Builder table, String name, String help) {
-        boolean isReadOnly = name.endsWith("_ro");
-        table.write(
-                name, atLeast(2), (context, command, reply) -> call(context, command, reply, isReadOnly), spec -> run(
-                                name, isReadOnly)
-                        .help(help, "function", "numkeys", "[key ...]", "[arg ...]"));
-    }
-
-    /** Like Redis's, it does not say that it writes. */
-    private static CommandSpec run(String name, boolean isReadOnly) {
-        return CommandSpec.of(name, atLeast(2), RUN_FLAGS)
-                .flags(isReadOnly ? "readonly" : "may_grow")
-                .keys(KeySpec.counted(2)
-                        .access(isReadOnly ? new String[] {"RO", "access"} : new String[] {"RW", "access", "update"}));
+    private void declare(CommandTable.Builder table, RunCommand kind) {
+        CommandSpec spec = kind.spec();
+        if (kind.target == Target.FUNCTION) {
+            WriteHandler call = (context, command, reply) -> call(context, command, reply, kind.isReadOnly);
+            table.write(spec.name(), spec.arity(), call, any -> spec);
+        } else {
+            WriteHandler run = (context, command, reply) -> run(context, command, reply, kind);
+            table.write(spec.name(), spec.arity(), run, any -> spec.check(command -> checkEval(command, kind)));
+        }
     }
 
     /** Sets the commands that scripts can call. */
@@ -117,7 +99,7 @@ public final class Scripts {
     public void route(Applier applier, Command command) {
         Caller caller = applier.caller();
         if (caller == Caller.NONE
-                || !(ScriptUser.runsScript(command) || command.name().equals("script"))) {
+                || !(RunCommand.includes(command) || command.name().equals("script"))) {
             return;
         }
         Upgrade.routeScript(caller.version(), command);
@@ -146,10 +128,14 @@ public final class Scripts {
         return lines;
     }
 
-    private static void checkKeys(Command eval) {
-        if (eval.name().startsWith("evalsha") && eval.string(0).length() != 40) { // Redis looks no further.
+    private static void checkEval(Command eval, RunCommand kind) {
+        if (kind.target == Target.SHA1 && eval.string(0).length() != 40) { // Redis looks no further.
             throw new CommandException(NO_SCRIPT);
         }
+        checkKeys(eval);
+    }
+
+    private static void checkKeys(Command eval) {
         long keys = eval.integer(1);
         if (keys > eval.count() - 2) {
             throw new CommandException("ERR Number of keys can't be greater than number of args");
@@ -180,10 +166,10 @@ public final class Scripts {
         return engine;
     }
 
-    private void run(WriteContext context, Command command, Reply reply, boolean isReadOnly) throws IOException {
+    private void run(WriteContext context, Command command, Reply reply, RunCommand kind) throws IOException {
         Upgrade.needScripts(context.version(), command);
         Script script;
-        if (command.name().startsWith("evalsha")) {
+        if (kind.target == Target.SHA1) {
             script = cache.find(command.string(0));
             if (script == null) {
                 throw new CommandException(NO_SCRIPT);
@@ -199,7 +185,7 @@ public final class Scripts {
         if (ScriptHeader.isIn(script.source())) {
             admit(header.flags());
         }
-        boolean mayOnlyRead = isReadOnly || header.flags().contains(ScriptHeader.NO_WRITES);
+        boolean mayOnlyRead = kind.isReadOnly || header.flags().contains(ScriptHeader.NO_WRITES);
         alone(() -> engine().run(code, new ScriptRun(context, commands, common, user, command, mayOnlyRead), reply));
     }
 

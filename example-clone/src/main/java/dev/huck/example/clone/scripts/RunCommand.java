@@ -1,0 +1,59 @@
+package dev.huck.example.clone.scripts;
+
+import static dev.huck.raft.api.Arity.atLeast;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.KeySpec;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The commands that run a script or a function. */
+enum RunCommand {
+    EVAL(Target.SCRIPT, false, "Runs a script."),
+    EVAL_RO(Target.SCRIPT, true, "Runs a script that only reads."),
+    EVALSHA(Target.SHA1, false, "Runs a script that the nodes know."),
+    EVALSHA_RO(Target.SHA1, true, "Runs a script that the nodes know and that only reads."),
+    FCALL(Target.FUNCTION, false, "Calls a function of a library."),
+    FCALL_RO(Target.FUNCTION, true, "Calls a function that only reads.");
+
+    /** What the first argument is. */
+    enum Target {
+        SCRIPT,
+        SHA1,
+        FUNCTION
+    }
+
+    private static final Set<String> NAMES =
+            Arrays.stream(values()).map(RunCommand::lowerCase).collect(Collectors.toUnmodifiableSet());
+
+    final Target target;
+    final boolean isReadOnly;
+    private final String help;
+
+    RunCommand(Target target, boolean isReadOnly, String help) {
+        this.target = target;
+        this.isReadOnly = isReadOnly;
+        this.help = help;
+    }
+
+    /** Whether a command is one of these. */
+    static boolean includes(Command command) {
+        return NAMES.contains(command.name());
+    }
+
+    /** Like Redis's, it does not say that it writes. */
+    CommandSpec spec() {
+        return CommandSpec.of(lowerCase(this), atLeast(2), "noscript", "stale", "skip_monitor", "no_mandatory_keys")
+                .flags(isReadOnly ? "readonly" : "may_grow")
+                .keys(KeySpec.counted(2)
+                        .access(isReadOnly ? new String[] {"RO", "access"} : new String[] {"RW", "access", "update"}))
+                .help(help, lowerCase(target), "numkeys", "[key ...]", "[arg ...]");
+    }
+
+    private static String lowerCase(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
+    }
+}
