@@ -15,14 +15,29 @@ import org.jspecify.annotations.Nullable;
  * <p>A subcommand's name includes its command's, as in {@code client|setname}. Its arity and key positions count all
  * arguments after the command's name, including the subcommand's name: {@code CLIENT SETNAME x} has two arguments.
  *
+ * <p>These flags change how a node handles a command. {@code COMMAND} shows only {@code denyoom} and {@code internal}.
+ *
+ * <ul>
+ *   <li>{@code denyoom}, {@code may_grow}: a write that is refused while the heap is nearly full.
+ *   <li>{@code may_replicate}: {@code CLIENT PAUSE WRITE} holds it up, even if it is not a {@code write}.
+ *   <li>{@code internal}: what another command becomes. Only users with all rights may send it themselves.
+ *   <li>{@code channel_first}, {@code channels_only}, {@code patterns_only}: the first argument is a channel, or all
+ *       arguments are channels, or patterns of channels. The user needs the right to use them.
+ * </ul>
+ *
+ * <p>These are for the node's and the transport's commands only:
+ *
+ * <ul>
+ *   <li>{@code while_full}: a client that connects while the node has {@linkplain Options#maxConnections too many} may
+ *       still use it.
+ *   <li>{@code while_subscribed}: a RESP2 client may use it while it has subscriptions.
+ *   <li>{@code never_queued}: it runs at once inside a transaction; the machine can't {@linkplain Machine#takes take} it.
+ *   <li>{@code reserved}: a command of the node that a machine can't replace with one of its own.
+ * </ul>
+ *
  * @param name lower case
  * @param arity the number of arguments
- * @param flags Redis's flags, such as {@code write}, {@code readonly}, {@code fast}, {@code admin}. Writes with
- *     {@code denyoom} are refused while the heap is nearly full, and so are those with {@code may_grow}, which clients do
- *     not see. {@code may_replicate} lets {@code CLIENT PAUSE WRITE} hold up
- *     a command that is not a {@code write}. {@code internal} is Huck's own: for what another command becomes, which only
- *     users with all rights may send themselves. {@code while_full} is for the node's and the transport's commands only: a
- *     client that connects while the node has {@linkplain Options#maxConnections too many} may still use them
+ * @param flags Redis's flags, such as {@code write}, {@code readonly}, {@code fast}, {@code admin}, and those above
  * @param firstKey position of the first key among the arguments, from 1; 0 for none
  * @param lastKey position of the last key; negative counts from the end
  * @param keyStep distance between keys; 0 for none

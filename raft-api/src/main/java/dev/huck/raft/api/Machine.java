@@ -45,7 +45,8 @@ public interface Machine {
 
     /**
      * The client has sent a command that the node or its transport answers itself. A machine that collects commands for a
-     * transaction takes it instead. Called only while something is {@linkplain Caller#attach attached} to the connection.
+     * transaction takes it instead. Called only while something is {@linkplain Caller#attach attached} to the connection,
+     * and not for commands with the flag {@code never_queued}, such as {@code QUIT} and {@code RESET}.
      *
      * @param caller the client's connection
      * @param command the command

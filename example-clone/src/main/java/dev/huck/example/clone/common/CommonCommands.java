@@ -8,7 +8,6 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
 import java.util.Locale;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
@@ -16,14 +15,7 @@ import java.util.function.UnaryOperator;
  * replies are the same on every node.
  */
 public final class CommonCommands {
-    /** These end a transaction, or the connection, and so are never parts of one. */
-    private static final Set<String> AT_ONCE = Set.of("quit", "reset");
-
     private CommonCommands() {}
-
-    public static boolean isAtOnce(Command command) {
-        return AT_ONCE.contains(command.name());
-    }
 
     public static CommandTable table(Database database) {
         return CommandTable.builder()

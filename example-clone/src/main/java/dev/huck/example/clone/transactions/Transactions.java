@@ -11,6 +11,7 @@ import dev.huck.example.clone.memory.Eviction;
 import dev.huck.example.clone.memory.Room;
 import dev.huck.example.clone.transactions.Transaction.Watch;
 import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -21,8 +22,10 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /**
  * {@code MULTI} and what belongs to it. The client's node collects the commands; {@code EXEC} puts all of them into the log as
@@ -34,9 +37,6 @@ public final class Transactions {
     /** The same, if none of its commands needs memory: then it is accepted when there is none. */
     static final String LEAN = "lean-transaction";
 
-    /** Most commands are none of these, and then there is nothing to do for a client without a transaction. */
-    private static final Set<String> NAMES = Set.of("multi", "exec", "discard", "watch", "unwatch");
-
     private static final String[] FLAGS = {"noscript", "loading", "stale", "fast", "allow_busy"};
 
     private final Database database;
@@ -44,7 +44,16 @@ public final class Transactions {
     private final Eviction eviction;
     private final Room room;
     private final CommandTable common;
+    /** By the names of their commands. */
+    private final Map<String, Step> steps = new HashMap<>();
+
     private CommandTable commands = CommandTable.EMPTY;
+
+    /** What a command does to its client's transaction, when it is routed. */
+    @FunctionalInterface
+    private interface Step {
+        void take(Applier applier, Command command, Transaction transaction);
+    }
 
     public Transactions(Database database, Queues queues, Eviction eviction, Room room) {
         this.database = database;
@@ -56,17 +65,16 @@ public final class Transactions {
 
     public void declare(CommandTable.Builder table) {
         table.group("transactions", "@transaction");
-        table.local("multi", arity(0), Transactions::refuse, spec -> spec.flags(FLAGS)
-                .help("Begins to collect commands."));
-        table.local("exec", arity(0), Transactions::refuse, spec -> spec.flags(
+        declare(table, "multi", arity(0), this::multi, spec -> spec.flags(FLAGS).help("Begins to collect commands."));
+        declare(table, "exec", arity(0), this::exec, spec -> spec.flags(
                         "noscript", "loading", "stale", "skip_slowlog", "may_replicate")
                 .help("Executes the collected commands together."));
-        table.local("discard", arity(0), Transactions::refuse, spec -> spec.flags(FLAGS)
+        declare(table, "discard", arity(0), this::discard, spec -> spec.flags(FLAGS)
                 .help("Forgets the collected commands."));
-        table.local("watch", atLeast(1), Transactions::refuse, spec -> spec.flags(FLAGS)
+        declare(table, "watch", atLeast(1), this::watch, spec -> spec.flags(FLAGS)
                 .keys(KeySpec.range(1, -1, 1).access("RO"))
                 .help("Lets the next EXEC do nothing if one of these keys changes before it.", "key ..."));
-        table.local("unwatch", arity(0), (command, reply) -> reply.ok(), spec -> spec.flags(FLAGS)
+        declare(table, "unwatch", arity(0), this::unwatch, (command, reply) -> reply.ok(), spec -> spec.flags(FLAGS)
                 .help("Forgets the watched keys."));
         table.write(TRANSACTION, atLeast(1), this::run, spec -> spec.flags("may_grow", "internal")
                 .check(Parts::of)
@@ -74,6 +82,23 @@ public final class Transactions {
         table.write(LEAN, atLeast(1), this::run, spec -> spec.flags("internal")
                 .check(this::checkLean)
                 .help("The same without commands that need memory; not for clients.", "watched", "[word ...]"));
+    }
+
+    private void declare(
+            CommandTable.Builder table, String name, Arity arity, Step step, UnaryOperator<CommandSpec> describe) {
+        declare(table, name, arity, step, Transactions::refuse, describe);
+    }
+
+    /** Declares a command that {@link #route} handles, and what it does as a part of a transaction. */
+    private void declare(
+            CommandTable.Builder table,
+            String name,
+            Arity arity,
+            Step step,
+            CommandTable.LocalHandler asPart,
+            UnaryOperator<CommandSpec> describe) {
+        steps.put(name, step);
+        table.local(name, arity, asPart, describe);
     }
 
     /** Sets the commands that can be parts of a transaction. */
@@ -103,47 +128,41 @@ public final class Transactions {
             return false;
         }
         Transaction attached = (Transaction) caller.attachment();
-        if (attached == null && !NAMES.contains(command.name())) {
+        Step step = steps.get(command.name());
+        if (step != null) {
+            step.take(applier, command, attached == null ? new Transaction() : attached);
+        } else if (attached != null && attached.isOpen()) {
+            collect(applier, command, attached);
+        } else {
             return false;
         }
-        Transaction transaction = attached == null ? new Transaction() : attached;
-        switch (command.name()) {
-            case "multi" -> {
-                accept(command, transaction, caller);
-                transaction.begin();
-                caller.attach(transaction);
-                applier.reply(Reply::ok);
-            }
-            case "exec" -> exec(applier, command, transaction);
-            case "discard" -> {
-                accept(command, transaction, caller);
-                if (!transaction.isOpen()) {
-                    throw new CommandException("ERR DISCARD without MULTI");
-                }
-                caller.attach(null);
-                applier.reply(Reply::ok);
-            }
-            case "watch" -> {
-                accept(command, transaction, caller);
-                if (transaction.isOpen()) {
-                    throw new CommandException("ERR WATCH inside MULTI is not allowed");
-                }
-                caller.attach(transaction);
-                watch(applier, command, transaction);
-            }
-            default -> {
-                if (transaction.isOpen()) {
-                    collect(applier, command, transaction);
-                } else if (command.name().equals("unwatch")) {
-                    accept(command, transaction, caller);
-                    caller.attach(null);
-                    applier.reply(Reply::ok);
-                } else {
-                    return false;
-                }
-            }
-        }
         return true;
+    }
+
+    private void multi(Applier applier, Command command, Transaction transaction) {
+        accept(command, transaction, applier.caller());
+        transaction.begin();
+        applier.caller().attach(transaction);
+        applier.reply(Reply::ok);
+    }
+
+    private void discard(Applier applier, Command command, Transaction transaction) {
+        accept(command, transaction, applier.caller());
+        if (!transaction.isOpen()) {
+            throw new CommandException("ERR DISCARD without MULTI");
+        }
+        applier.caller().attach(null);
+        applier.reply(Reply::ok);
+    }
+
+    private void unwatch(Applier applier, Command command, Transaction transaction) {
+        if (transaction.isOpen()) {
+            collect(applier, command, transaction);
+            return;
+        }
+        accept(command, transaction, applier.caller());
+        applier.caller().attach(null);
+        applier.reply(Reply::ok);
     }
 
     /** Checks whether a command exists and has enough arguments. The rest is checked when it is executed, as in Redis. */
@@ -170,9 +189,7 @@ public final class Transactions {
 
     /** Whether a command that the node would answer itself belongs to a transaction. */
     public boolean takes(Caller caller, Command command) {
-        if (!(caller.attachment() instanceof Transaction transaction)
-                || !transaction.isOpen()
-                || CommonCommands.isAtOnce(command)) {
+        if (!(caller.attachment() instanceof Transaction transaction) || !transaction.isOpen()) {
             return false;
         }
         if (!common.contains(command.name())) {
@@ -225,7 +242,13 @@ public final class Transactions {
      * collected.
      */
     private void watch(Applier applier, Command command, Transaction transaction) {
-        Watch watch = transaction.watch(applier.caller(), command, database.lastChange());
+        Caller caller = applier.caller();
+        accept(command, transaction, caller);
+        if (transaction.isOpen()) {
+            throw new CommandException("ERR WATCH inside MULTI is not allowed");
+        }
+        caller.attach(transaction);
+        Watch watch = transaction.watch(caller, command, database.lastChange());
         applier.readHere(
                 (context, same, reply) -> {
                     for (int i = 0; i < same.count(); i++) {

@@ -11,7 +11,16 @@ import org.jspecify.annotations.Nullable;
 /** The reply to {@code COMMAND INFO}, with the same fields as in Redis 7. */
 public final class CommandInfo {
     /** Flags that Redis's clients do not know. */
-    private static final Set<String> UNLISTED = Set.of("may_grow", "may_replicate", "while_full", "while_subscribed");
+    private static final Set<String> UNLISTED = Set.of(
+            "channel_first",
+            "channels_only",
+            "may_grow",
+            "may_replicate",
+            "never_queued",
+            "patterns_only",
+            "reserved",
+            "while_full",
+            "while_subscribed");
 
     private CommandInfo() {}
 

@@ -48,13 +48,14 @@ public final class BuiltIns implements NodeCommands {
     private static final String NO_SUCH_COMMAND = "no-such-command";
     private static final Set<String> TAKEN = Set.of("WRITE", "READ", "REPLY");
 
-    /** The commands of the first release, besides those that start with {@code raft}. No machine can have these. */
-    private static final Set<String> RESERVED = Set.of("ping", "echo", "time", "command", "info");
     /** A machine in the free form is tried out with up to this many arguments. */
     private static final int MOST_TRIED = 3;
 
     private final CommandRegistry<Handler> commands;
-    /** All the other commands: they give way to the machine's, which may be older than they are. */
+    /**
+     * Commands that give way to the machine's, which may be older than they are. Only those of the first release don't: they
+     * have the flag {@code reserved}, or start with {@code raft}.
+     */
     private final Set<String> yielding;
 
     /**
@@ -104,17 +105,17 @@ public final class BuiltIns implements NodeCommands {
                 CommandRegistry.builder(respond -> answer((command, reply) -> respond.accept(reply)));
         table.group("connection", "@connection");
         table.add(
-                CommandSpec.of("ping", Arity.arity(0, 1), "fast", "while_subscribed")
+                CommandSpec.of("ping", Arity.arity(0, 1), "fast", "while_subscribed", "reserved")
                         .help("Checks that the node responds.", "[message]"),
                 BuiltIns::ping);
         table.add(
-                CommandSpec.of("echo", Arity.arity(1), "loading", "stale", "fast")
+                CommandSpec.of("echo", Arity.arity(1), "loading", "stale", "fast", "reserved")
                         .help("Returns the message.", "message"),
                 answer((command, reply) -> reply.bulk(command.bytes(0))));
         new CommandCommand(this::catalog).declare(table);
         table.group("server");
         table.add(
-                CommandSpec.of("time", Arity.arity(0), "loading", "stale", "fast")
+                CommandSpec.of("time", Arity.arity(0), "loading", "stale", "fast", "reserved")
                         .help("Returns the node's clock."),
                 answer((command, reply) -> time(env, reply)));
         Topology topology = new Topology(options, cluster, env::nanoTime);
@@ -122,7 +123,7 @@ public final class BuiltIns implements NodeCommands {
         ConfigCommands config = new ConfigCommands(options, transportSettings, counters, stats, clients);
         Info info = new Info(env, options, cluster, topology, counters, stats, host.budget(), config::maxClients);
         table.add(
-                CommandSpec.of("info", Arity.atLeast(0), "loading", "stale", "while_full")
+                CommandSpec.of("info", Arity.atLeast(0), "loading", "stale", "while_full", "reserved")
                         .categories("@dangerous")
                         .help("Returns information and statistics about the node.", "[section ...]"),
                 (client, command) -> client.answerOnMachine(
@@ -152,7 +153,7 @@ public final class BuiltIns implements NodeCommands {
         this.commands = table.build();
         this.yielding = commands.specs().stream()
                 .map(BuiltIns::firstWord)
-                .filter(name -> !RESERVED.contains(name) && !name.startsWith("raft"))
+                .filter(name -> !commands.hasFlag(name, "reserved") && !name.startsWith("raft"))
                 .collect(Collectors.toUnmodifiableSet());
     }
 

@@ -42,7 +42,7 @@ final class CommandCommand {
 
     void declare(CommandRegistry.Builder<BuiltIns.Handler> table) {
         table.add(
-                CommandSpec.of("command", Arity.atLeast(0), "loading", "stale", "while_full")
+                CommandSpec.of("command", Arity.atLeast(0), "loading", "stale", "while_full", "reserved")
                         .help("Describes every command."),
                 answer((command, all, reply) -> CommandInfo.write(all.commands(), all, reply)));
         table.add(

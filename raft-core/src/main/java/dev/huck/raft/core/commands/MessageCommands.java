@@ -23,6 +23,7 @@ import java.util.List;
  */
 final class MessageCommands {
     private static final String[] SUBSCRIBING = {"pubsub", "noscript", "loading", "stale", "while_subscribed"};
+    private static final String[] PUBLISHING = {"pubsub", "loading", "stale", "fast", "may_replicate", "channel_first"};
     private static final KeySpec SHARDS = KeySpec.range(1, -1, 1).access("not_key");
 
     private MessageCommands() {}
@@ -32,7 +33,7 @@ final class MessageCommands {
         subscribe(table, Kind.PATTERN, "p", "pattern", "messages of all channels that match patterns");
         subscribe(table, Kind.SHARD, "s", "shardchannel", "messages of shard channels");
         table.add(
-                CommandSpec.of("publish", Arity.arity(2), "pubsub", "loading", "stale", "fast", "may_replicate")
+                CommandSpec.of("publish", Arity.arity(2), PUBLISHING)
                         .help(
                                 "Sends a message to all subscribers of a channel, on every node. Returns how many of"
                                         + " them are connected to this node.",
@@ -40,7 +41,7 @@ final class MessageCommands {
                                 "message"),
                 (client, command) -> publish(client, command, false));
         table.add(
-                CommandSpec.of("spublish", Arity.arity(2), "pubsub", "loading", "stale", "fast", "may_replicate")
+                CommandSpec.of("spublish", Arity.arity(2), PUBLISHING)
                         .keys(KeySpec.range(1, 1, 1).access("not_key"))
                         .help("Sends a message to the subscribers of a shard channel.", "shardchannel", "message"),
                 (client, command) -> publish(client, command, true));
@@ -72,6 +73,7 @@ final class MessageCommands {
         KeySpec[] names = kind == Kind.SHARD ? new KeySpec[] {SHARDS} : new KeySpec[0];
         table.add(
                 CommandSpec.of(prefix + "subscribe", Arity.atLeast(1), SUBSCRIBING)
+                        .flags(kind == Kind.PATTERN ? "patterns_only" : "channels_only")
                         .keys(names)
                         .help("Receives " + help + " from now on.", what + " ..."),
                 (client, command) -> {

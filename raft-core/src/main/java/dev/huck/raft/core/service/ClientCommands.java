@@ -147,7 +147,7 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
             return false;
         }
         try {
-            if (!machines.machine().takes(caller, command)) {
+            if (!machineTakes(command)) {
                 return false;
             }
             router.route(command, wanted);
@@ -161,10 +161,14 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
     @Override
     public boolean collects(Command command) {
         try {
-            return caller.attachment() != null && machines.machine().takes(caller, command);
+            return caller.attachment() != null && machineTakes(command);
         } catch (CommandException e) {
             return true;
         }
+    }
+
+    private boolean machineTakes(Command command) {
+        return !hasFlag(command, "never_queued") && machines.machine().takes(caller, command);
     }
 
     @Override

@@ -121,8 +121,11 @@ record Selector(
         if (needsAll || !commands.allow(spec, command)) {
             return new Denial(Denial.Reason.COMMAND, spec == null ? Words.of(command.name()) : spec.name(), -1);
         }
-        Denial denial = spec == null || allKeys ? null : checkKeys(spec, command);
-        return denial == null && !allChannels ? checkChannels(command) : denial;
+        if (spec == null) {
+            return null;
+        }
+        Denial denial = allKeys ? null : checkKeys(spec, command);
+        return denial == null && !allChannels ? checkChannels(spec.flags(), command) : denial;
     }
 
     private @Nullable Denial checkKeys(CommandSpec spec, Command command) {
@@ -167,11 +170,14 @@ record Selector(
         return false;
     }
 
-    private @Nullable Denial checkChannels(Command command) {
-        int count = Channels.count(command);
+    private @Nullable Denial checkChannels(Set<String> flags, Command command) {
+        boolean arePatterns = flags.contains("patterns_only");
+        int count = arePatterns || flags.contains("channels_only")
+                ? command.count()
+                : flags.contains("channel_first") ? Math.min(1, command.count()) : 0;
         for (int i = 0; i < count; i++) {
             byte[] channel = command.bytes(i);
-            if (!allowsChannel(channel, Channels.arePatterns(command))) {
+            if (!allowsChannel(channel, arePatterns)) {
                 return new Denial(Denial.Reason.CHANNEL, Words.of(channel), i);
             }
         }

@@ -48,6 +48,14 @@ final class CommandDocsTest {
     }
 
     @Test
+    void clientsDoNotSeeTheFlagsForChannelsAndReservedNames() {
+        String all = client.send("COMMAND").received();
+        for (String flag : new String[] {"channel_first", "channels_only", "patterns_only", "reserved"}) {
+            assertFalse(all.contains(flag), flag);
+        }
+    }
+
+    @Test
     void keysAreDescribedTwice() {
         assertEquals(
                 "*1 *10 $add :2 *1 +write :1 :1 :1 *2 +@slow +@write *0 *1 *6 $flags *3 +RW +access +update"

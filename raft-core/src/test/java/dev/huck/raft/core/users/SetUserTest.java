@@ -39,6 +39,18 @@ class SetUserTest {
         return user.check(spec, Command.of(words[0], (Object[]) Arrays.copyOfRange(words, 1, words.length))) == null;
     }
 
+    @Test
+    void flagsSayWhichArgumentsAreChannelsWhateverACommandIsCalled() throws RuleException {
+        User user = user("+@all", "&a*");
+        assertTrue(may(user, spec("tell", "channel_first"), "tell", "a1", "b"));
+        assertFalse(may(user, spec("tell", "channel_first"), "tell", "b", "a1"));
+        assertTrue(may(user, spec("hear", "channels_only"), "hear", "a1", "a2"));
+        assertFalse(may(user, spec("hear", "channels_only"), "hear", "a1", "b"));
+        assertTrue(may(user, spec("hear", "patterns_only"), "hear", "a*"));
+        assertFalse(may(user, spec("hear", "patterns_only"), "hear", "a1*"));
+        assertTrue(may(user, spec("publish"), "publish", "b"));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "on >pw, on #30c952fab122c3f9759f02a6d95c3758b246b4fee239957b2d4fee46e26170c4 resetchannels -@all",

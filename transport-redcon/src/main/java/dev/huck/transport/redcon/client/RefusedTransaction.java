@@ -28,16 +28,13 @@ public final class RefusedTransaction {
     /**
      * Refuses a command if it belongs to the transaction.
      *
-     * @return false if it does not, or has to be handled as usual
+     * @return false if it does not
      */
     boolean answer(Conversation conversation, Command command) {
         String name = command.name();
         if (!open) {
             // If the engine has a command of this name, it does not begin a refused transaction.
             open = name.equals("multi") && command.count() == 0 && !conversation.knows(command);
-            return false;
-        }
-        if (name.equals("quit") || (name.equals("reset") && command.count() == 0)) {
             return false;
         }
         boolean last = command.count() == 0 && (name.equals("exec") || name.equals("discard"));

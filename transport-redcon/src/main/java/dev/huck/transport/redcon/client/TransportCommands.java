@@ -26,8 +26,9 @@ public final class TransportCommands {
         "noscript", "loading", "stale", "fast", "no_auth", "allow_busy", "while_full"
     };
 
-    private static final String[] ALWAYS =
-            Stream.concat(Stream.of(ANY_TIME), Stream.of("while_subscribed")).toArray(String[]::new);
+    private static final String[] ALWAYS = Stream.concat(
+                    Stream.of(ANY_TIME), Stream.of("while_subscribed", "never_queued"))
+            .toArray(String[]::new);
 
     private final CommandRegistry<Handler> commands;
     private final HttpGuard http = new HttpGuard();
@@ -88,6 +89,14 @@ public final class TransportCommands {
         return commands.hasFlag(command.name(), "while_full");
     }
 
+    /** Whether it is a valid one of these that runs at once inside a transaction. */
+    private boolean isNeverQueued(Command command) {
+        CommandSpec spec = commands.spec(command);
+        return spec != null
+                && spec.flags().contains("never_queued")
+                && spec.arity().accepts(command.count());
+    }
+
     /**
      * Answers a command if it is one of the transport's, or must not be executed.
      *
@@ -99,7 +108,8 @@ public final class TransportCommands {
             conversation.abort();
             return true;
         }
-        if (conversation.transaction().answer(conversation, command)) {
+        RefusedTransaction refused = conversation.transaction();
+        if (!(refused.isOpen() && isNeverQueued(command)) && refused.answer(conversation, command)) {
             return true;
         }
         try {
