@@ -12,7 +12,7 @@ import java.util.Objects;
 /**
  * Encodes replies as bytes, to send them from the leader to the node that the client is connected to, and to keep them
  * in the table of client sessions. Each reply is a sequence of encoded calls of {@link Reply}, because only the
- * client's node knows its version of RESP. A call that throws has written nothing.
+ * client's node knows its version of RESP. A call that refuses its arguments has written nothing.
  */
 public final class ReplyBytes implements ReplySink {
     private static final int SIMPLE = 1;
@@ -250,9 +250,11 @@ public final class ReplyBytes implements ReplySink {
 
     @Override
     public void rewind(int mark) {
-        while (length > mark) {
-            length = starts.remove(starts.size() - 1);
-            elements.remove(elements.size() - 1);
+        // A call that ran out of memory may have got into the first list only.
+        while (!starts.isEmpty() && starts.get(starts.size() - 1) >= mark) {
+            starts.remove(starts.size() - 1);
         }
+        elements.subList(starts.size(), elements.size()).clear();
+        length = Math.min(length, mark);
     }
 }

@@ -30,10 +30,14 @@ public final class ReplyGuard implements Reply {
     private static final int PAIRS = 14;
     private static final int ENTRIES = 16;
 
+    private static final String TOO_LONG =
+            "NOREPLY done, but the reply does not fit into the heap: ask for less at once, or start all nodes with a larger heap (-Xmx)";
+
     private static final long OK_HASH = Hashing.mix(Hashing.mix(0, SIMPLE), "OK");
     private static final long OK_OTHER = Hashing.mix(0, 1);
 
     private final Runnable closeConnection;
+    private final boolean isOfConnection;
     private @Nullable ReplySink sink;
     private int mark;
     /** Elements missing until the reply is complete. */
@@ -54,6 +58,8 @@ public final class ReplyGuard implements Reply {
 
     private @Nullable String wrong;
     private @Nullable RuntimeException lost;
+    /** Whether the heap had no room for the reply. */
+    private boolean isTooLong;
 
     /**
      * Creates a guard.
@@ -61,7 +67,17 @@ public final class ReplyGuard implements Reply {
      * @param closeConnection called if the sink itself fails, as later replies would be out of step
      */
     public ReplyGuard(Runnable closeConnection) {
+        this(closeConnection, false);
+    }
+
+    private ReplyGuard(Runnable closeConnection, boolean isOfConnection) {
         this.closeConnection = closeConnection;
+        this.isOfConnection = isOfConnection;
+    }
+
+    /** The same for replies that are no part of the replicated state: the command goes on if one does not fit into the heap. */
+    public static ReplyGuard ofConnection(Runnable closeConnection) {
+        return new ReplyGuard(closeConnection, true);
     }
 
     /**
@@ -80,6 +96,7 @@ public final class ReplyGuard implements Reply {
         replied = 0;
         wrong = null;
         lost = null;
+        isTooLong = false;
         if (to != null) {
             try {
                 mark = to.mark();
@@ -161,6 +178,11 @@ public final class ReplyGuard implements Reply {
             other = 0;
         }
         wrong = null;
+        isTooLong = false;
+        rewind();
+    }
+
+    private void rewind() {
         if (sink != null && lost == null) {
             try {
                 sink.rewind(mark);
@@ -176,7 +198,11 @@ public final class ReplyGuard implements Reply {
      * @param what the command, for the log
      */
     public void end(Object what) {
-        if (sink != null && lost == null && (wrong != null || owed != 0)) {
+        if (isTooLong) {
+            isTooLong = false;
+            owed = 1;
+            write(0, to -> to.error(TOO_LONG)); // Not a result: other nodes have no reply to write.
+        } else if (sink != null && lost == null && (wrong != null || owed != 0)) {
             LOG.error("{} replied {}", what, wrong == null ? "an incomplete reply" : wrong);
             replace("ERR internal error in the reply (see the log of the node)");
         }
@@ -381,7 +407,7 @@ public final class ReplyGuard implements Reply {
     /** The closures do not outlive the call, so the compiler removes them once this is inlined. */
     private void write(long elements, Consumer<ReplySink> call) {
         ReplySink to = sink;
-        if (to == null || lost != null) {
+        if (to == null || lost != null || isTooLong) {
             return;
         }
         if (owed == 0 || elements < 0) {
@@ -393,6 +419,12 @@ public final class ReplyGuard implements Reply {
             call.accept(to);
         } catch (RuntimeException e) {
             lost = e;
+        } catch (OutOfMemoryError e) {
+            if (!isOfConnection) {
+                throw e;
+            }
+            isTooLong = true;
+            rewind();
         }
     }
 }

@@ -103,7 +103,7 @@ public final class ReplyQueue {
         this.flow = flow;
         this.number = number;
         this.term = term;
-        this.guard = new ReplyGuard(this::abort);
+        this.guard = ReplyGuard.ofConnection(this::abort);
     }
 
     // ---- thread-safe

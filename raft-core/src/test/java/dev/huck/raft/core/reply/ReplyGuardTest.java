@@ -2,11 +2,15 @@ package dev.huck.raft.core.reply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.testing.TextSink;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -188,5 +192,37 @@ final class ReplyGuardTest {
         guard.ok();
         guard.end("a test");
         assertEquals(0, closed.get());
+    }
+
+    @Test
+    void commandGoesOnIfItsReplyDoesNotFitIntoTheHeap() {
+        ReplyBytes bytes = new ReplyBytes();
+        ReplySink full = (ReplySink) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ReplySink.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("bulk")) {
+                        throw new OutOfMemoryError();
+                    }
+                    return method.invoke(bytes, arguments);
+                });
+        Consumer<Reply> respond = reply -> {
+            reply.array(3);
+            reply.integer(1);
+            reply.text("long");
+            reply.integer(2);
+        };
+        ReplyGuard own = ReplyGuard.ofConnection(() -> fail("closed"));
+        own.run(full, Reply::ok, "a test");
+        own.run(full, respond, "a test");
+        written(respond);
+        assertEquals(guard.resultHash(), own.resultHash());
+        own.run(full, Reply::ok, "a test");
+        assertEquals(
+                List.of(false, true, false),
+                bytes.take().stream()
+                        .map(reply -> ReplyBytes.isError(reply, "NOREPLY"))
+                        .toList());
+
+        guard.begin(full); // A session keeps what this one writes, so all nodes need the same.
+        assertThrows(OutOfMemoryError.class, () -> respond.accept(guard));
     }
 }
