@@ -25,8 +25,8 @@ import dev.huck.example.clone.lists.ListPositions;
 import dev.huck.example.clone.lists.Lists;
 import dev.huck.example.clone.memory.Eviction;
 import dev.huck.example.clone.memory.Growth;
+import dev.huck.example.clone.memory.HeapSize;
 import dev.huck.example.clone.memory.Memory;
-import dev.huck.example.clone.memory.Room;
 import dev.huck.example.clone.scripts.ScriptSupport;
 import dev.huck.example.clone.scripts.Scripts;
 import dev.huck.example.clone.sets.SetMath;
@@ -72,33 +72,32 @@ public final class CloneMachine implements Machine {
     private final Transactions transactions;
     private final Scripts scripts;
     private final Eviction eviction;
-    private final Room room;
+    private final HeapSize heapSize;
     private final RdbImport imports;
     private final RdbExport exports;
     private final CommandTable commands;
 
     /** An empty machine that does not depend on the heap of this process. */
     public CloneMachine() {
-        this(Room.UNLIMITED);
+        this(HeapSize.UNKNOWN);
     }
 
     /**
-     * An empty machine that refuses its clients' commands if they need too much of a heap.
+     * An empty machine that has the cluster refuse commands if they need too much of a heap.
      *
      * @param heap in bytes
      */
     public CloneMachine(long heap) {
         database = new Database(upgrade);
-        room = new Room(database, heap);
         Queues queues = new Queues(database);
         eviction = new Eviction(database);
-        transactions = new Transactions(database, queues, eviction, room);
+        transactions = new Transactions(database, queues, eviction);
         scripts = new Scripts(database, queues, eviction);
         imports = new RdbImport(database, queues, scripts);
         exports = new RdbExport(database, scripts);
         Growth growth = new Growth(database);
-        commands = table(database, queues, transactions, scripts, eviction, growth, room, imports);
-        room.consistOf(commands);
+        commands = table(database, queues, transactions, scripts, eviction, growth, imports);
+        heapSize = new HeapSize(database, commands, heap);
         growth.consistOf(commands);
         imports.consistOf(commands);
         eviction.consistOf(commands);
@@ -122,9 +121,9 @@ public final class CloneMachine implements Machine {
     }
 
     private void handle(Applier applier, Command command) {
+        heapSize.before(applier.caller(), command);
         try {
             scripts.route(applier, command);
-            room.check(applier.caller(), command);
         } catch (CommandException e) {
             Transactions.refused(applier.caller());
             throw e;
@@ -132,7 +131,6 @@ public final class CloneMachine implements Machine {
         if (!transactions.route(applier, command)
                 && !StreamReads.route(applier, command)
                 && !Scripts.replace(applier, command)
-                && !room.replace(applier, command)
                 && !imports.route(applier, command)
                 && !exports.route(applier, command)) {
             upgrade.dispatch(commands, applier, command);
@@ -175,7 +173,6 @@ public final class CloneMachine implements Machine {
         Dump.read(in, database);
         scripts.restore(in);
         imports.restore(in);
-        room.weigh();
     }
 
     /** The data, to look into it. */
@@ -190,7 +187,6 @@ public final class CloneMachine implements Machine {
 
     @Override
     public long nextTick() {
-        room.weigh(); // This is called after each batch of writes.
         return eviction.isDue() ? 0 : imports.isOn() ? Long.MAX_VALUE : database.nextTick();
     }
 
@@ -230,7 +226,6 @@ public final class CloneMachine implements Machine {
             Scripts scripts,
             Eviction eviction,
             Growth growth,
-            Room room,
             RdbImport imports) {
         CommandTable.Builder table = CommandTable.builder()
                 .around(handler -> imports.around(
@@ -238,7 +233,6 @@ public final class CloneMachine implements Machine {
         new Databases(database, queues).declare(table);
         InDatabase.declare(table);
         eviction.declare(table);
-        room.declare(table);
         new Strings(database).declare(table);
         new Substrings(database).declare(table);
         new CommonSubsequence(database).declare(table);

@@ -91,7 +91,14 @@ class CloneStormTest {
     private static Command limit(RandomGenerator random) {
         Settings.Policy[] policies = Settings.Policy.values();
         String policy = policies[random.nextInt(policies.length)].title;
-        return Command.of("config-set", Settings.MAX_MEMORY, 200 * random.nextInt(5), Settings.POLICY, policy);
+        return Command.of(
+                "config-set",
+                Settings.MAX_MEMORY,
+                200 * random.nextInt(5),
+                Settings.POLICY,
+                policy,
+                Settings.HEAP_SIZE,
+                8_000 * random.nextInt(3));
     }
 
     @Test

@@ -205,6 +205,11 @@ final class DirectNode implements Commands {
         }
 
         @Override
+        public void propose(Command write) {
+            connect().ask(write);
+        }
+
+        @Override
         public int version() {
             return hasJustStarted ? 0 : version;
         }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,8 +49,6 @@ class FullHeapIT {
             String refusal = String.valueOf(node.ask("SETRANGE", "long", 536_870_000, "x"));
             assertTrue(refusal.contains("half of the heap"), refusal);
             int keys = fill(node, 0);
-            refusal = String.valueOf(node.ask("SETRANGE", "long", 8_000_000, "x")); // It would fit without the data.
-            assertTrue(refusal.contains("half of the heap"), refusal);
             assertTrue(keys > 50, () -> "only " + keys + " values fit");
             assertEquals(VALUE, node.ask("GET", "key" + (keys - 1)));
             node.kill();
@@ -82,6 +81,30 @@ class FullHeapIT {
             }
             assertEquals(1L, node.ask("DEL", "queue"));
             awaitWrites(node);
+        }
+    }
+
+    @Test
+    void shortCommandsThatMultiplyDataEndNoNode(@TempDir Path folder) throws Exception {
+        try (NodeProcess node =
+                new NodeProcess(folder, Ports.free(), List.of()).jvm(SMALL).start()) {
+            awaitWrites(node);
+            ClusterProcesses.await("a script", () -> node.ask("EVAL", "return 1", 0) instanceof Long ? node : null);
+            List<Object[]> copies = new ArrayList<>();
+            copies.add(new Object[] {"MULTI"});
+            copies.add(new Object[] {"SETRANGE", "long", 4_000_000, "x"});
+            for (int i = 0; i < 100; i++) {
+                copies.add(new Object[] {"BITOP", "NOT", "copy" + i, "long"});
+            }
+            copies.add(new Object[] {"EVAL", "for i = 1, 200 do redis.call('SET', i, ('x'):rep(1e6)) end", 0});
+            copies.add(new Object[] {"EXEC"});
+            try (Wire wire = new Wire("127.0.0.1", node.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
+                assertTrue(wire.pipeline(copies).toString().contains("half of the heap"));
+            }
+            Object keys = node.ask("DBSIZE");
+            node.kill();
+            node.start();
+            ClusterProcesses.await("the same keys", () -> keys.equals(node.ask("DBSIZE")) ? node : null);
         }
     }
 

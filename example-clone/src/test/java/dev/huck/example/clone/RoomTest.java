@@ -1,9 +1,11 @@
 package dev.huck.example.clone;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.example.clone.data.Settings;
 import dev.huck.raft.api.Result;
 import java.io.IOException;
 import java.util.List;
@@ -11,92 +13,163 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Short commands that would take much of the heap at once. */
+/** Short commands that would take much of the heap. */
 class RoomTest {
     private static final int HEAP = 8 << 20;
+    private static final int ELEMENTS = 60;
+    private static final int LONG = 10_000;
 
-    private final DirectNode node = new DirectNode(new CloneMachine(HEAP));
+    private final CloneMachine machine = new CloneMachine(HEAP);
+    private final DirectNode node = new DirectNode(machine);
 
     private static void assertRefused(Result reply) {
-        assertTrue(reply.toString().matches(".*OOM .* half of the heap, 4 MB.*"), reply.toString());
+        assertTrue(reply.isError() && reply.toString().matches(".*OOM .* half of the heap, 4 MB.*"), () -> {
+            String text = reply.toString();
+            return text.substring(0, Math.min(200, text.length()));
+        });
     }
 
-    /** Takes 3 MB. */
-    private void fillList() {
-        for (int i = 0; i < 30; i++) {
-            node.send("RPUSH", "list", "x".repeat(100_000));
+    /** A value of each kind, of 600 KB or more. Together they take more than half of the heap. */
+    private void fill() {
+        for (int i = 0; i < ELEMENTS; i++) {
+            String element = i + "x".repeat(LONG);
+            node.send("RPUSH", "list", element);
+            node.send("SADD", "set", element);
+            node.send("GEOADD", "zset", 1, 1, element);
+            node.send("XADD", "stream", "*", "field", element);
+            node.send("SET", element, 1);
         }
-        node.tick();
+        node.send("SET", "string", "x".repeat(ELEMENTS * LONG));
+        node.line("RPUSH numbers 1");
+        node.send("SET", "at:1", "x".repeat(LONG));
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "SETRANGE k 2000000 x",
-                "SETBIT k 16000000 1",
-                "BITFIELD k SET u8 0 1 INCRBY u8 #2000000 1",
+                "SETRANGE k 20000 x",
+                "SETBIT k 160000 1",
+                "BITFIELD k SET u8 0 1 INCRBY u8 #20000 1",
+                "APPEND string x",
+                "BITOP NOT k string",
+                "COPY list k",
+                "MOVE list 1",
+                "SUNIONSTORE k set",
+                "SINTERSTORE k set",
+                "SDIFFSTORE k set",
+                "ZUNIONSTORE k 1 zset",
+                "ZRANGESTORE k zset 0 0",
+                "GEOSEARCHSTORE k zset FROMLONLAT 1 1 BYRADIUS 1 km COUNT 1 ANY",
+                "SORT numbers GET at:* STORE k",
+                "SUNION set",
+                "SINTER set",
+                "SDIFF set",
+                "SPOP set 60",
+                "ZUNION 1 zset",
+                "ZINTER 1 zset",
+                "ZDIFF 1 zset",
+                "ZRANGE zset 0 -1",
+                "ZPOPMIN zset 60",
+                "LPOP list 60",
+                "SORT set ALPHA",
+                "XRANGE stream - +",
+                "EVAL return(redis.call('keys','*')) 0",
+                "EVAL return(redis.call('set','k',('x'):rep(9000))) 0",
+                "EVAL while(1)do(redis.call)('publish','c',('x'):rep(9000))end 0",
             })
-    void offsetThatDoesNotFitNeverReachesTheLog(String command) {
+    void whatDoesNotFitChangesNothingAndIsRefusedByAllNodes(String command) throws IOException {
+        fill();
+        long weight = machine.database().weight();
         assertRefused(node.line(command));
-        node.line("SELECT 1");
-        assertRefused(node.line(command));
+        assertEquals(weight, machine.database().weight());
+        assertRefused(DirectNode.restore(node.snapshot(), new CloneMachine()).line(command));
+
+        DirectNode other = new DirectNode(new CloneMachine(100L * HEAP));
+        node.log().forEach(other::apply);
+        assertArrayEquals(node.snapshot(), other.snapshot());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "GET string",
+                "SETRANGE string 5 y",
+                "APPEND short x",
+                "COPY numbers k",
+                "LRANGE list 0 -1",
+                "KEYS *",
+                "ZRANGE zset 0 9",
+                "SPOP set",
+                "ZREMRANGEBYRANK zset 0 -1",
+                "SETRANGE k 2000000 ",
+                "BITFIELD k GET u8 #2000000",
+            })
+    void readsDeletesAndSmallWritesGoOn(String command) {
+        fill();
+        String[] words = command.split(" ", -1);
+        Object[] arguments = List.of(words).subList(1, words.length).toArray();
+        assertFalse(node.send(words[0], arguments).isError());
+    }
+
+    @Test
+    void scriptThatStoresItsArgumentsIsNotStoppedHalfway() {
+        fill();
+        String script = "redis.call('set', 'a', ARGV[1]) return redis.call('set', 'b', ARGV[2])";
+        assertFalse(
+                node.send("EVAL", script, 0, "x".repeat(LONG), "y".repeat(LONG)).isError());
+    }
+
+    @Test
+    void manyCommandsTogetherStopAtTheLimit() {
         node.line("MULTI");
-        assertRefused(node.line(command));
-        assertTrue(node.line("EXEC").toString().contains("EXECABORT"));
-        assertEquals(List.of(), node.log());
-    }
-
-    @Test
-    void whatMakesNoLongStringKeepsItsReply() {
-        assertEquals(0, node.send("SETRANGE", "k", 2_000_000, "").asLong());
-        assertFalse(node.line("BITFIELD k GET u8 #2000000").isError());
-        assertTrue(node.line("SETRANGE k 536870912 x").toString().contains("maximum allowed size"));
-        assertTrue(node.line("SETRANGE k -4000000000 x").toString().contains("offset is out of range"));
-        assertTrue(node.line("SETRANGE k 2000000").toString().contains("wrong number"));
-        assertTrue(node.line("SETBIT k").toString().contains("wrong number"));
-    }
-
-    @Test
-    void theDataCountsTooAlsoAfterARestart() throws IOException {
-        fillList();
-        assertRefused(node.line("SETRANGE k 1000000 x"));
-        assertRefused(
-                DirectNode.restore(node.snapshot(), new CloneMachine(HEAP)).line("SETRANGE k 1000000 x"));
-        node.line("DEL list");
-        node.tick();
-        assertEquals(1_000_001, node.line("SETRANGE k 1000000 x").asLong());
-    }
-
-    @Test
-    void largeCopyIsRefusedByAllNodesWhateverTheirHeap() {
-        node.line("SELECT 1");
-        fillList();
-        node.line("SET small 1");
-        assertRefused(node.line("COPY list other"));
-        assertRefused(node.line("MOVE list 2"));
-        assertEquals(1, node.line("COPY small second").asLong());
-        node.line("MULTI");
-        node.line("COPY list other");
-        node.line("COPY small third");
-        List<Result> replies = ((Result.Array) node.line("EXEC")).elements();
-        assertRefused(replies.get(0));
-        assertEquals(1, replies.get(1).asLong());
-
-        DirectNode larger = new DirectNode(new CloneMachine());
-        node.log().forEach(larger::apply);
-        larger.line("SELECT 1");
-        assertEquals(node.line("KEYS *"), larger.line("KEYS *"));
-    }
-
-    @Test
-    void nodeWithASmallerHeapAppliesWhatIsInTheLog() {
-        DirectNode larger = new DirectNode(new CloneMachine());
-        larger.line("SETRANGE k 3000000 x");
-        larger.line("COPY k other");
-        for (DirectNode.Entry entry : larger.log()) {
-            assertFalse(node.apply(entry).result().isError());
-            node.tick();
+        for (int i = 0; i < 1_000; i++) {
+            node.send("SETRANGE", "k" + i, 100_000, "x");
         }
-        assertEquals(3_000_001, node.line("STRLEN other").asLong());
+        List<Result> replies = ((Result.Array) node.line("EXEC")).elements();
+        assertEquals(100_001, replies.get(0).asLong());
+        assertRefused(replies.get(999));
+        assertTrue(machine.database().weight() <= HEAP / 2);
+
+        node.line("FLUSHALL");
+        assertRefused(node.send("EVAL", "for i = 1, 1e5 do redis.call('rpush', 'k', ('x'):rep(900)) end", 0));
+        assertTrue(machine.database().weight() <= HEAP / 2 + 1_000);
+    }
+
+    @Test
+    void scriptCannotMakeALongerCommandOrReplyThanFits() {
+        String strings = "local s = ('x'):rep(1e6) ";
+        for (String use : List.of("redis.call('exists', s, s, s)", "return {s, s, s}")) {
+            assertTrue(
+                    node.send("EVAL", strings + use, 0).toString().contains("all that the heap (-Xmx) has room for"));
+        }
+    }
+
+    @Test
+    void dumpThatDoesNotFitLeavesNothing() {
+        node.send("RPUSH", "small", "x".repeat(LONG));
+        byte[] small = ((Result.Bulk) node.line("DUMP small")).bytes();
+        fill();
+        byte[] large = ((Result.Bulk) node.line("DUMP list")).bytes();
+        long weight = machine.database().weight();
+        assertRefused(node.send("RESTORE", "k", 0, small));
+        assertTrue(node.send("RESTORE", "k", 0, large).toString().contains("the heap (-Xmx) has no more room"));
+        assertEquals(weight, machine.database().weight());
+    }
+
+    @Test
+    void sizeOfTheHeapIsWrittenOnceAndOnlyWithAClientsWrite() {
+        node.line("GET k");
+        assertEquals(List.of(), node.log());
+        assertRefused(node.line("SETRANGE k 2000000 x"));
+        node.line("SET k v");
+        assertEquals(3, node.log().size());
+        assertEquals(Integer.toString(HEAP), machine.settings().get(Settings.HEAP_SIZE));
+    }
+
+    @Test
+    void largerHeapRaisesTheLimit() throws IOException {
+        fill();
+        DirectNode larger = DirectNode.restore(node.snapshot(), new CloneMachine(4L * HEAP));
+        assertEquals(1, larger.line("COPY list k").asLong());
     }
 }

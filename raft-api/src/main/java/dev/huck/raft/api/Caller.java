@@ -99,6 +99,15 @@ public interface Caller {
     }
 
     /**
+     * Sends a write of the machine's own, for what only this node knows: the size of its heap, for instance. The node sends it at
+     * once, like a client with all rights, and drops the reply. It usually reaches the log before the command that is being routed,
+     * but it may also be lost.
+     *
+     * @param write goes to {@link Machine#command} before this returns
+     */
+    default void propose(Command write) {}
+
+    /**
      * An object of the machine's own that belongs to the connection, such as commands that it has
      * collected. It is dropped when the client leaves or resets its connection.
      *

@@ -33,8 +33,10 @@ final class Calls {
     private static final int LATE = 200_000;
 
     private static final int SEARCH = 30;
-    /** Bytes of a command. A script can pass the same long string thousands of times. */
+    /** Bytes of a command or a reply. A script can pass the same long string thousands of times. */
     private static final int LONGEST = 512 << 20;
+    /** So many always fit. */
+    private static final int SHORT = 1 << 20;
 
     private final Stack main;
     /** Coroutines that have called; Lua keeps them until they are closed. */
@@ -63,6 +65,11 @@ final class Calls {
         add("spent", stack -> {
             stack.lua.lua_pushnumber(stack.state, (double) spent);
             seen = spent;
+            return 1;
+        });
+        add("excess", stack -> {
+            String excess = excess((long) stack.number(1));
+            stack.push(excess == null ? "" : excess);
             return 1;
         });
         add("setresp", stack -> {
@@ -194,8 +201,9 @@ final class Calls {
             words[i] = word;
             length += word.remaining();
         }
-        if (length > LONGEST) {
-            throw new CommandException("ERR the script's command is longer than 512 MB");
+        String excess = excess(length);
+        if (excess != null) {
+            throw new CommandException("ERR the script's command is " + excess);
         }
         spent += COMMAND + length / BYTES;
         if (spent > MOST) { // The sandbox stops it soon, but it must not go on with commands until then.
@@ -204,6 +212,16 @@ final class Calls {
         Command command = command(words, (int) length);
         stack.top(0);
         return command;
+    }
+
+    /** Why so many bytes are too many for a command or a reply; null if they are not. */
+    private @Nullable String excess(long bytes) {
+        long most = bytes <= SHORT || run == null ? LONGEST : Math.max(SHORT, Math.min(LONGEST, run.longest()));
+        if (bytes <= most) {
+            return null;
+        }
+        return "longer than " + (most >> 20) + " MB"
+                + (most < LONGEST ? ", which is all that the heap (-Xmx) has room for" : "");
     }
 
     private int mayCall(Stack stack) {

@@ -7,7 +7,6 @@ import dev.huck.raft.api.spi.ScriptEngine.Run;
 import dev.huck.raft.api.spi.ScriptEngine.Script;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -184,8 +183,7 @@ final class Interpreter {
     }
 
     private @Nullable String text(String field) {
-        byte[] text = stack.field(-1, field);
-        return text == null ? null : new String(text, StandardCharsets.UTF_8);
+        return stack.textField(-1, field);
     }
 
     List<Function> functions(Script library) {

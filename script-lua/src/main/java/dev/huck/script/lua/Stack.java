@@ -11,6 +11,8 @@ import party.iroiro.luajava.LuaNatives;
  * only read and written raw, and keys are never nil.
  */
 final class Stack {
+    private static final int LONGEST_TEXT = 64 << 10;
+
     // What lua_type returns.
     static final int NIL = 0;
     static final int BOOLEAN = 1;
@@ -107,14 +109,19 @@ final class Stack {
     }
 
     byte[] bytes(int index) {
+        return bytes(index, Integer.MAX_VALUE);
+    }
+
+    private byte[] bytes(int index, int most) {
         ByteBuffer buffer = view(index);
-        byte[] bytes = new byte[buffer.remaining()];
+        byte[] bytes = new byte[Math.min(most, buffer.remaining())];
         buffer.get(bytes);
         return bytes;
     }
 
+    /** A name or a message; the rest of a long one is left out. */
     String text(int index) {
-        return new String(bytes(index), StandardCharsets.UTF_8);
+        return new String(bytes(index, LONGEST_TEXT), StandardCharsets.UTF_8);
     }
 
     void push(byte[] bytes) {
@@ -145,12 +152,23 @@ final class Stack {
 
     /** A field of a table, if there is a table and it has a string there. The stack stays as it is. */
     byte @Nullable [] field(int table, String name) {
+        return field(table, name, Integer.MAX_VALUE);
+    }
+
+    /** The same as {@link #text}. */
+    @Nullable
+    String textField(int table, String name) {
+        byte[] text = field(table, name, LONGEST_TEXT);
+        return text == null ? null : new String(text, StandardCharsets.UTF_8);
+    }
+
+    private byte @Nullable [] field(int table, String name, int most) {
         if (type(table) != TABLE) {
             return null;
         }
         lua.luaJ_pushstring(state, name);
         lua.luaJ_rawget(state, table < 0 ? table - 1 : table);
-        byte[] value = type(-1) == STRING ? bytes(-1) : null;
+        byte[] value = type(-1) == STRING ? bytes(-1, most) : null;
         lua.lua_pop(state, 1);
         return value;
     }

@@ -2,20 +2,27 @@
 -- if it has the same table or string in it again and again.
 local sandbox = ...
 local finally, original, spendOnPass = sandbox.limits.finally, sandbox.original, sandbox.spendOnPass
-local next, type = next, type
+local excess, next, type = sandbox.java.excess, next, type
 
-local MOST = 512 * 1024 * 1024 -- bytes of all its strings
+local SHORT, LONGEST = 1024 * 1024, 512 * 1024 * 1024 -- bytes of all its strings, as in Calls.java
 local DEEPEST = 1000 -- as in ScriptReply.java
 local SHOWN = {err = true, ok = true, big_number = true, verbatim_string = true, string = true}
 
 local bytes
 
+local function checkLength()
+  local why = excess(bytes)
+  if why ~= "" then
+    finally("the script's reply is " .. why)
+  end
+end
+
 local function visit(value, depth)
   local kind = type(value)
   if kind == "string" then
     bytes = bytes + #value
-    if bytes > MOST then
-      finally("the script's reply is longer than 512 MB")
+    if bytes > LONGEST then
+      checkLength()
     end
   elseif kind == "table" and depth < DEEPEST then
     spendOnPass(value)
@@ -38,6 +45,9 @@ function sandbox.checkReply(ok, value)
   if ok then
     bytes = 0
     visit(value, 0)
+    if bytes > SHORT then
+      checkLength()
+    end
   end
   return ok, value
 end

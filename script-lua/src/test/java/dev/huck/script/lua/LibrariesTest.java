@@ -105,4 +105,12 @@ class LibrariesTest extends WithEngine {
         assertTrue(failure("local s, t = ('x'):rep(2 ^ 20), {} for i = 1, 5000 do t[i] = s end redis.call(unpack(t))")
                 .contains("longer than 512 MB"));
     }
+
+    @Test
+    void errorCannotTakeTheHeap() {
+        for (String error : new String[] {"('x'):rep(2 ^ 20)", "{err = ('x'):rep(2 ^ 20)}"}) {
+            int length = failure("error(" + error + ")").length();
+            assertTrue(length > 65_000 && length < 66_000, () -> length + " characters");
+        }
+    }
 }

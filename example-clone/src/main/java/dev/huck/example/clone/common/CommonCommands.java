@@ -33,11 +33,13 @@ public final class CommonCommands {
                 .write(
                         "publish",
                         arity(2),
-                        (context, command, reply) -> context.publish(command.bytes(0), command.bytes(1), reply))
+                        (context, command, reply) -> context.publish(command.bytes(0), command.bytes(1), reply),
+                        spec -> spec.flags("pubsub"))
                 .write(
                         "spublish",
                         arity(2),
-                        (context, command, reply) -> context.publishToShard(command.bytes(0), command.bytes(1), reply))
+                        (context, command, reply) -> context.publishToShard(command.bytes(0), command.bytes(1), reply),
+                        spec -> spec.flags("pubsub"))
                 .build();
     }
 

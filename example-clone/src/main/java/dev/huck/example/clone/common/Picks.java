@@ -2,6 +2,7 @@ package dev.huck.example.clone.common;
 
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Fields;
+import dev.huck.example.clone.data.Room;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadContext;
@@ -9,6 +10,7 @@ import dev.huck.raft.api.Reply;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
 
 /** Which elements of a collection are picked at random: each with the same probability. */
 public final class Picks {
@@ -49,21 +51,24 @@ public final class Picks {
      *
      * @param value writes the value of a field, if it is wanted
      */
-    public static void write(ReadContext context, Command command, Reply reply, Fields fields, Consumer<byte[]> value) {
+    public static void write(
+            ReadContext context, Command command, Reply reply, Room room, Fields fields, Consumer<byte[]> value) {
         RandomGenerator random = Database.random(context);
         long size = fields.size();
         if (command.count() == 1) {
             Replies.bulkOrNil(reply, size == 0 ? null : fields.nth(random.nextLong(size)));
             return;
         }
-        long[] places = size == 0 ? new long[0] : of(random, size, count(command));
+        long count = size == 0 ? 0 : count(command);
+        LongStream places = of(random, size, count, room.tally());
+        int picked = (int) (count < 0 ? -count : Math.min(count, size));
         boolean withValues = command.count() > 2;
         if (withValues) {
-            reply.pairs(places.length);
+            reply.pairs(picked);
         } else {
-            reply.array(places.length);
+            reply.array(picked);
         }
-        for (long place : places) {
+        places.forEach(place -> {
             byte[] field = fields.nth(place);
             if (withValues) {
                 reply.pair();
@@ -72,24 +77,25 @@ public final class Picks {
             if (withValues) {
                 value.accept(field);
             }
-        }
+        });
     }
 
     /** Positions in a collection that is not empty. Without repetitions they are in order. */
-    public static long[] of(RandomGenerator random, long size, long count) {
+    public static LongStream of(RandomGenerator random, long size, long count, Room.Tally tally) {
         if (count < -MOST) {
             throw new CommandException("ERR value is out of range: at most " + MOST + " with repetitions");
         }
         if (count < 0) {
-            return random.longs(-count, 0, size).toArray();
+            return random.longs(-count, 0, size);
         }
         TreeSet<Long> picked = new TreeSet<>();
         for (long last = size - Math.min(count, size); last < size; last++) {
+            tally.add(0);
             long any = random.nextLong(last + 1);
             if (!picked.add(any)) {
                 picked.add(last); // Nobody could pick it before.
             }
         }
-        return picked.stream().mapToLong(Long::longValue).toArray();
+        return picked.stream().mapToLong(Long::longValue);
     }
 }

@@ -11,10 +11,14 @@ public final class Contents {
 
     public final KeyTree keys = new KeyTree(this::release);
     public final Deadlines deadlines = new Deadlines();
-    final Elements elements = new Elements();
+    final Elements elements;
     public final Uses uses = new Uses();
     /** The hashes of the keys that have had a stream. To look each key up would slow down every {@code SET}. */
     private final BitSet streams = new BitSet();
+
+    Contents(Room room) {
+        elements = new Elements(room);
+    }
 
     /** What is at a key, even if its time is over; null for nothing. */
     @Nullable

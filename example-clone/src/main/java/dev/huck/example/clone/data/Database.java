@@ -1,5 +1,6 @@
 package dev.huck.example.clone.data;
 
+import dev.huck.example.clone.tree.KeyTree;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.WriteContext;
 import java.util.ArrayList;
@@ -33,6 +34,7 @@ public final class Database {
     private final Changes changes = new Changes();
     private final Usage usage = new Usage();
     private final Notifications notifications = new Notifications(this);
+    private final Room room = new Room(() -> settings().heapSize(), this::weight);
     private final Upgrade upgrade;
     /** Read by any thread. */
     private volatile Settings settings = Settings.DEFAULT;
@@ -65,7 +67,7 @@ public final class Database {
     public Contents open(int number) {
         Contents contents = all[number];
         if (contents == null) {
-            contents = new Contents();
+            contents = new Contents(room);
             all[number] = contents;
         }
         return contents;
@@ -279,7 +281,7 @@ public final class Database {
         return ListValue.create(here.elements);
     }
 
-    /** Messages about changes of here.keys. */
+    /** Messages about changes of keys. */
     public Notifications notifications() {
         return notifications;
     }
@@ -420,6 +422,22 @@ public final class Database {
             sum += contents == null ? 0 : contents.weight();
         }
         return sum;
+    }
+
+    /** What a value of the selected database adds to that. */
+    public long weight(Value value) {
+        long[] bytes = {(long) KeyTree.ENTRY + value.content().length};
+        if (value.hasCollection()) {
+            here.elements.collection(value.collection()).visit(new byte[0], (place, marked, all, from, length) -> {
+                bytes[0] += (long) KeyTree.ENTRY + place.length + length;
+                return true;
+            });
+        }
+        return bytes[0];
+    }
+
+    public Room room() {
+        return room;
     }
 
     /** Thread-safe. */

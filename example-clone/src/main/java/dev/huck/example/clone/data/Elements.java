@@ -14,7 +14,22 @@ import java.util.Arrays;
  */
 public final class Elements {
     private final KeyTree tree = new KeyTree();
+    private final Room room;
     private long collections;
+
+    /** Elements that belong to no database. */
+    public Elements() {
+        this(Room.UNLIMITED);
+    }
+
+    Elements(Room room) {
+        this.room = room;
+    }
+
+    /** Counts elements that are taken out of here. */
+    public Room.Tally tally() {
+        return room.tally();
+    }
 
     /** Returns the number of a new collection. */
     public long create() {

@@ -13,6 +13,7 @@ import java.util.function.ObjIntConsumer;
  * be stored again after a change.
  */
 public final class ListValue {
+    private final Elements store;
     private final Region chunks;
     private final long id;
     /** No chunk is outside of these numbers. Removing elements may leave gaps in between. */
@@ -22,6 +23,7 @@ public final class ListValue {
     private long size;
 
     ListValue(Elements elements, ListHead head) {
+        store = elements;
         id = head.id();
         chunks = elements.region(id, 0);
         first = head.first();
@@ -91,7 +93,8 @@ public final class ListValue {
 
     public List<byte[]> elements(Range range) {
         List<byte[]> found = new ArrayList<>();
-        visit(range, found::add);
+        Room.Tally tally = store.tally();
+        visit(range, element -> found.add(tally.add(element)));
         return found;
     }
 

@@ -1,150 +1,125 @@
-package dev.huck.example.clone.memory;
+package dev.huck.example.clone.data;
 
-import static dev.huck.raft.api.Arity.atLeast;
-
-import dev.huck.example.clone.data.Database;
-import dev.huck.example.clone.data.Value;
-import dev.huck.example.clone.strings.BitFields;
-import dev.huck.example.clone.strings.Bits;
-import dev.huck.example.clone.strings.Substrings;
-import dev.huck.raft.api.Applier;
-import dev.huck.raft.api.Caller;
-import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
-import dev.huck.raft.api.CommandTable;
-import dev.huck.raft.api.MissingArgumentException;
-import dev.huck.raft.api.Reply;
-import dev.huck.raft.api.WriteContext;
-import java.io.IOException;
-import org.jspecify.annotations.Nullable;
+import java.util.function.LongSupplier;
 
 /**
- * Refuses short commands that would take much of the heap at once. The engine only looks at how full the heap is already, and an entry
- * that does not fit would end every node, again at each restart. Heaps may differ, so the limit is that of the client's node.
+ * Refuses commands that need much more memory than their own length, if the heap lacks it. The engine only looks at how full the heap is
+ * already, and an entry that does not fit would end every node, again at each restart. The size of the heap is one of the {@link
+ * Settings}, and the weight of the data is the same everywhere, so all nodes decide alike.
  */
 public final class Room {
-    /** Instead of the size of a heap. */
-    public static final long UNLIMITED = Long.MAX_VALUE;
+    /** To add less is left to the engine, which keeps some of the heap free. */
+    private static final int LITTLE = 4 << 10;
 
-    private static final String WITHIN = "copy-within";
-    /** Less is left to the engine, which keeps some of the heap free. */
-    private static final long MUCH = 1 << 20;
+    public static final Room UNLIMITED = new Room(() -> 0, () -> 0);
+
     /** A string with a deadline is copied when it is read, changed and stored. */
     private static final int COPIES = 3;
+    /** The objects around an element in a collection of Java's. */
+    private static final int OBJECTS = 64;
 
-    private final Database database;
-    private final boolean isLimited;
-    /** Of the data together with what a command needs. */
-    private final long most;
-
-    private CommandTable commands = CommandTable.EMPTY;
-    /** Of the data, for threads that route commands. */
-    private volatile long weight;
+    private final LongSupplier heap;
+    private final LongSupplier weight;
 
     /**
      * Creates the object.
      *
-     * @param heap in bytes
+     * @param heap in bytes; 0 for no limit
+     * @param weight of the data
      */
-    public Room(Database database, long heap) {
-        this.database = database;
-        this.isLimited = heap != UNLIMITED;
-        this.most = heap / 2;
+    Room(LongSupplier heap, LongSupplier weight) {
+        this.heap = heap;
+        this.weight = weight;
     }
 
-    public void declare(CommandTable.Builder table) {
-        table.group("server");
-        table.write(WITHIN, atLeast(3), this::copy, spec -> spec.flags("may_grow", "internal")
-                .check(Room::checkCarried)
-                .help("What COPY and MOVE become if memory is short; not for clients.", "bytes", "word ..."));
+    /** How much the data may grow: up to half of the heap. */
+    private long free() {
+        return heap.getAsLong() == 0 ? Long.MAX_VALUE : heap.getAsLong() / 2 - weight.getAsLong();
     }
 
-    /** Sets the commands that copy. */
-    public void consistOf(CommandTable table) {
-        commands = table;
+    /** How much a command may use while it runs. There is always some, so that reads and deletes go on. */
+    private long spare() {
+        return Math.max(free(), heap.getAsLong() / 16);
     }
 
-    /** The data may have changed. On the machine's thread. */
-    public void weigh() {
-        if (isLimited) {
-            weight = database.weight();
-        }
+    /** The most bytes in a string that a command makes, or in a command that a script makes. */
+    public long longest() {
+        return spare() / COPIES;
     }
 
     /**
-     * Checks a command that is routed.
+     * To be called before a command adds to the data.
      *
-     * @throws CommandException if it has an offset that makes a string too long for the heap
+     * @throws CommandException if there is no room for it
      */
-    public void check(Caller caller, Command command) {
-        long length = caller == Caller.NONE ? 0 : length(command);
-        admit(COPIES * length, weight, most);
+    public void take(long bytes) {
+        took(0, bytes);
     }
 
-    private static long length(Command command) {
-        try {
-            return switch (command.name()) {
-                case "setrange" -> Substrings.end(command);
-                case "setbit" -> Bits.end(command);
-                case "bitfield" -> BitFields.end(command);
-                default -> 0;
-            };
-        } catch (CommandException | MissingArgumentException e) {
-            return 0; // The command itself says what is wrong.
+    /** The same for a command that has added something already. */
+    public void took(long added, long more) {
+        if (added + more >= LITTLE && more > free()) {
+            throw full();
         }
     }
 
-    private static void admit(long needed, long weight, long most) {
-        if (needed >= MUCH && needed > most - weight) {
-            throw new CommandException("OOM this command needs " + (needed >> 20) + " MB and the data takes "
-                    + (weight >> 20) + " MB, but the limit for both is half of the heap, " + (most >> 20)
-                    + " MB: delete something, or start all nodes with a larger heap (-Xmx)");
+    /** As {@link #take}, for a string that changes its length. */
+    public void takeString(int before, long after) {
+        if (after > before) {
+            take(COPIES * after - before);
         }
     }
 
-    /** Replaces a command that is routed, if it needs {@link #withLimit}. Returns whether it has. */
-    public boolean replace(Applier applier, Command command) {
-        Command limited = applier.caller() == Caller.NONE ? null : withLimit(command);
-        if (limited != null) {
-            applier.replace(limited);
-        }
-        return limited != null;
-    }
-
-    /**
-     * The size of a value is only known when its copy is applied. So if there is no room for a copy of all data, the entry says what the
-     * limit is, and all nodes decide alike.
-     *
-     * @return null if the command can stay as it is
-     */
-    public @Nullable Command withLimit(Command command) {
-        if (!copies(command) || weight <= most / 2) {
-            return null;
-        }
-        Object[] words = new Object[command.count() + 2];
-        words[0] = most;
-        words[1] = command.name();
-        for (int i = 0; i < command.count(); i++) {
-            words[i + 2] = command.bytes(i);
-        }
-        return Command.of(WITHIN, words);
-    }
-
-    private static boolean copies(Command command) {
-        return (command.name().equals("copy") || command.name().equals("move")) && command.count() >= 2;
-    }
-
-    private static void checkCarried(Command whole) {
-        whole.integer(0);
-        if (!copies(whole.carried(1))) {
-            throw CommandException.syntax();
+    /** As {@link #take}, for a copy of a value. */
+    public void takeCopy(LongSupplier size) {
+        if (free() < weight.getAsLong()) { // Else any value fits, and to weigh one takes as long as to copy it.
+            take(size.getAsLong());
         }
     }
 
-    private void copy(WriteContext context, Command whole, Reply reply) throws IOException {
-        Command carried = whole.carried(1);
-        Value value = database.peek(context, carried.bytes(0));
-        admit(value == null ? 0 : Memory.bytes(database, value), database.weight(), whole.integer(0));
-        commands.run(context, carried, reply);
+    private CommandException full() {
+        return new CommandException("OOM this command needs too much memory: together with the data ("
+                + (weight.getAsLong() >> 20) + " MB), the limit is half of the heap, " + (heap.getAsLong() >> 21)
+                + " MB. Work on fewer elements, delete something, or start all nodes with a larger heap (-Xmx)");
+    }
+
+    /** Begins to count. */
+    public Tally tally() {
+        return new Tally();
+    }
+
+    /** Counts the elements that a command collects before it replies or stores them. */
+    public final class Tally {
+        private long bytes;
+        private long most;
+
+        private Tally() {}
+
+        /**
+         * Counts one more, and returns it. The first always fits, so that any element can be read or popped.
+         *
+         * @throws CommandException if those before it are too many already
+         */
+        public byte[] add(byte[] element) {
+            add(element.length);
+            return element;
+        }
+
+        /** The same by its length. */
+        public void add(long length) {
+            if (bytes >= LITTLE && most == 0) {
+                most = spare();
+            }
+            if (bytes >= LITTLE && bytes > most) {
+                throw full();
+            }
+            bytes += length + OBJECTS;
+        }
+
+        /** As {@link Room#take}, for all of them. They are in memory twice until the command ends. */
+        public void take() {
+            Room.this.take(2 * bytes);
+        }
     }
 }

@@ -17,16 +17,18 @@ import java.util.stream.Collectors;
  * @param policy which keys go at that limit
  * @param samples among how many keys one is chosen
  * @param streamBlock the most entries in one of the {@code StreamBlocks}; 0 for any number
+ * @param heapSize of a node, in bytes, for {@link Room}; 0 if it is not known
  */
-public record Settings(String events, long maxMemory, Policy policy, int samples, long streamBlock) {
+public record Settings(String events, long maxMemory, Policy policy, int samples, long streamBlock, long heapSize) {
     public static final String EVENTS = "notify-keyspace-events";
     public static final String MAX_MEMORY = "maxmemory";
     public static final String POLICY = "maxmemory-policy";
     static final String SAMPLES = "maxmemory-samples";
     public static final String STREAM_BLOCK = "stream-node-max-entries";
+    public static final String HEAP_SIZE = "heap-size";
 
     /** Redis looks at 5 keys, but remembers good candidates. */
-    public static final Settings DEFAULT = new Settings("", 0, Policy.NOEVICTION, 10, 100);
+    public static final Settings DEFAULT = new Settings("", 0, Policy.NOEVICTION, 10, 100, 0);
 
     private static final int MOST_SAMPLES = 64;
     private static final Pattern SIZE = Pattern.compile("(\\d{1,19})([kmg]?)(b?)");
@@ -54,11 +56,18 @@ public record Settings(String events, long maxMemory, Policy policy, int samples
     /** Each name with its value, as {@code CONFIG GET} shows it. */
     public Map<String, String> all() {
         return Map.of(
-                EVENTS, events,
-                MAX_MEMORY, Long.toString(maxMemory),
-                POLICY, policy.title,
-                SAMPLES, Integer.toString(samples),
-                STREAM_BLOCK, Long.toString(streamBlock));
+                EVENTS,
+                events,
+                MAX_MEMORY,
+                Long.toString(maxMemory),
+                POLICY,
+                policy.title,
+                SAMPLES,
+                Integer.toString(samples),
+                STREAM_BLOCK,
+                Long.toString(streamBlock),
+                HEAP_SIZE,
+                Long.toString(heapSize));
     }
 
     /** These with the changes of a command: names and values in turn. */
@@ -80,17 +89,19 @@ public record Settings(String events, long maxMemory, Policy policy, int samples
      */
     Settings with(String name, String value) {
         return switch (name) {
-            case EVENTS -> new Settings(Notifications.classes(value), maxMemory, policy, samples, streamBlock);
-            case MAX_MEMORY -> new Settings(events, size(value), policy, samples, streamBlock);
-            case POLICY -> new Settings(events, maxMemory, policy(value), samples, streamBlock);
-            case SAMPLES -> new Settings(events, maxMemory, policy, samples(value), streamBlock);
-            case STREAM_BLOCK -> new Settings(events, maxMemory, policy, samples, streamBlock(value));
+            case EVENTS ->
+                new Settings(Notifications.classes(value), maxMemory, policy, samples, streamBlock, heapSize);
+            case MAX_MEMORY -> new Settings(events, size(name, value), policy, samples, streamBlock, heapSize);
+            case POLICY -> new Settings(events, maxMemory, policy(value), samples, streamBlock, heapSize);
+            case SAMPLES -> new Settings(events, maxMemory, policy, samples(value), streamBlock, heapSize);
+            case STREAM_BLOCK -> new Settings(events, maxMemory, policy, samples, streamBlock(value), heapSize);
+            case HEAP_SIZE -> new Settings(events, maxMemory, policy, samples, streamBlock, size(name, value));
             default -> throw new CommandException("ERR there is no such setting");
         };
     }
 
     /** As in Redis, 1k is 1,000 bytes and 1kb 1,024. */
-    private static long size(String value) {
+    private static long size(String name, String value) {
         Matcher size = SIZE.matcher(value.toLowerCase(Locale.ROOT));
         if (size.matches()) {
             long unit = 1;
@@ -102,7 +113,7 @@ public record Settings(String events, long maxMemory, Policy policy, int samples
                 return number * unit;
             }
         }
-        throw wrong(MAX_MEMORY, "argument must be a memory value");
+        throw wrong(name, "argument must be a memory value");
     }
 
     private static Policy policy(String value) {

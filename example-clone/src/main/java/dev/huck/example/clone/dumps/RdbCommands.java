@@ -112,7 +112,15 @@ public final class RdbCommands {
         long deadline =
                 ttl == 0 ? Deadlines.NONE : options.isAbsolute ? ttl : now + Math.min(ttl, Long.MAX_VALUE - now);
         RdbBuilder builder = new RdbBuilder(database.elements());
+        long before = database.weight();
         Value value = read(command.bytes(2), builder).withDeadline(deadline);
+        try {
+            // Its elements count as data already.
+            database.room().took(database.weight() - before, value.content().length);
+        } catch (CommandException e) {
+            builder.discard();
+            throw e;
+        }
         if (ttl != 0 && Deadlines.hasCome(context, deadline)) {
             builder.discard();
             database.remove(context, key);
@@ -124,10 +132,10 @@ public final class RdbCommands {
         reply.ok();
     }
 
-    private static Value read(byte[] payload, RdbBuilder builder) {
+    private Value read(byte[] payload, RdbBuilder builder) {
         Payload.checkIntact(payload);
         try {
-            Payload.read(payload, builder);
+            Payload.read(payload, database.room().longest(), builder);
             return builder.value();
         } catch (IOException e) {
             builder.discard();

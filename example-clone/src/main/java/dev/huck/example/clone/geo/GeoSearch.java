@@ -4,6 +4,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Range;
+import dev.huck.example.clone.data.Room;
 import dev.huck.example.clone.sorted.Score;
 import dev.huck.example.clone.sorted.SortedMembers;
 import dev.huck.example.clone.sorted.SortedMembers.Member;
@@ -94,13 +95,14 @@ public final class GeoSearch {
         reply.integer(sets.replace(context, command.bytes(query.destination), stored));
     }
 
-    private static List<Found> find(GeoQuery query, SortedMembers members) {
+    private List<Found> find(GeoQuery query, SortedMembers members) {
         GeoPoint center = query.center;
         GeoArea area = query.area;
         List<Found> found = new ArrayList<>();
         if (center == null || area == null) {
             return found;
         }
+        Room.Tally tally = database.room().tally();
         long enough = query.any ? query.count : Long.MAX_VALUE;
         for (GeoCell cell : area.cells(center)) {
             long end = rank(members, cell.endScore());
@@ -108,6 +110,7 @@ public final class GeoSearch {
                 for (Member member : members.members(new Range(at, Math.min(BATCH, end - at)))) {
                     GeoPoint point = GeoPoint.of(member.score());
                     if (found.size() < enough && area.contains(center, point)) {
+                        tally.add(member.name());
                         found.add(new Found(member, point, center.distance(point) / area.unit()));
                     }
                 }

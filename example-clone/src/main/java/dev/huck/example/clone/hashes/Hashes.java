@@ -238,6 +238,6 @@ public final class Hashes {
 
     private void hrandfield(ReadContext context, Command command, Reply reply) {
         Fields hash = database.fields(context, command.bytes(0), KIND);
-        Picks.write(context, command, reply, hash, field -> Replies.bulkOrNil(reply, hash.get(field)));
+        Picks.write(context, command, reply, database.room(), hash, field -> Replies.bulkOrNil(reply, hash.get(field)));
     }
 }

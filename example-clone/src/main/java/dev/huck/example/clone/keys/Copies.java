@@ -93,11 +93,14 @@ public final class Copies {
         int from = database.selected();
         database.select(to);
         boolean copies = replaces || !database.exists(context, key);
+        database.select(from);
         if (copies) {
+            database.room().takeCopy(() -> database.weight(value));
+            database.select(to);
             database.set(context, key, database.copy(from, value));
             queues.appeared(context, key, value.kind());
+            database.select(from);
         }
-        database.select(from);
         return copies;
     }
 

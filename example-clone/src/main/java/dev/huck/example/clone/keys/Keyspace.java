@@ -6,6 +6,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 import dev.huck.example.clone.common.KeyPattern;
 import dev.huck.example.clone.common.Replies;
 import dev.huck.example.clone.data.Database;
+import dev.huck.example.clone.data.Room;
 import dev.huck.example.clone.data.Value;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -96,9 +97,11 @@ public final class Keyspace {
     private void keys(ReadContext context, Command command, Reply reply) {
         KeyPattern pattern = new KeyPattern(command.bytes(0));
         List<byte[]> found = new ArrayList<>();
+        // The first release had no limit, and no transactions or scripts, in which every node would run out of memory.
+        Room.Tally tally = (context instanceof WriteContext ? database.room() : Room.UNLIMITED).tally();
         database.visit(context, pattern.first(), (key, kind) -> {
             if (pattern.matches(key)) {
-                found.add(key);
+                found.add(tally.add(key));
             }
             return !pattern.isBehind(key);
         });

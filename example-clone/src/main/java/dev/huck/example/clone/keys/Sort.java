@@ -10,6 +10,7 @@ import dev.huck.example.clone.data.Fields;
 import dev.huck.example.clone.data.ListValue;
 import dev.huck.example.clone.data.Queues;
 import dev.huck.example.clone.data.Range;
+import dev.huck.example.clone.data.Room;
 import dev.huck.example.clone.data.Value;
 import dev.huck.example.clone.sorted.SortedMembers;
 import dev.huck.example.clone.sorted.SortedSets;
@@ -26,6 +27,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** {@code SORT}: the elements of a collection in the order of their values, or of those of other keys. */
@@ -149,10 +151,14 @@ public final class Sort {
             reply(context, sorted, options, reply);
             return;
         }
+        Room.Tally tally = database.room().tally();
+        List<byte[]> stored = new ArrayList<>();
+        sorted.forEach(element ->
+                results(context, element, options, result -> stored.add(tally.add(result == null ? EMPTY : result))));
+        tally.take();
         ListValue list = database.newList();
-        sorted.forEach(element -> results(context, element, options)
-                .forEach(result -> list.push(result == null ? EMPTY : result, false)));
-        int size = sorted.size() * Math.max(1, options.get.size());
+        stored.forEach(result -> list.push(result, false));
+        int size = stored.size();
         if (size == 0) {
             database.remove(context, options.store);
         } else {
@@ -165,18 +171,15 @@ public final class Sort {
 
     private void reply(ReadContext context, List<byte[]> sorted, Options options, Reply reply) {
         reply.array(sorted.size() * Math.max(1, options.get.size()));
-        sorted.forEach(
-                element -> results(context, element, options).forEach(result -> Replies.bulkOrNil(reply, result)));
+        sorted.forEach(element -> results(context, element, options, result -> Replies.bulkOrNil(reply, result)));
     }
 
-    /** What is returned for an element. */
-    private List<byte @Nullable []> results(ReadContext context, byte[] element, Options options) {
-        List<byte @Nullable []> results = new ArrayList<>();
-        options.get.forEach(pattern -> results.add(pattern.find(database, context, element)));
+    /** Passes on what is returned for an element. */
+    private void results(ReadContext context, byte[] element, Options options, Consumer<byte @Nullable []> results) {
+        options.get.forEach(pattern -> results.accept(pattern.find(database, context, element)));
         if (options.get.isEmpty()) {
-            results.add(element);
+            results.accept(element);
         }
-        return results;
     }
 
     private List<byte[]> sorted(ReadContext context, byte[] key, Options options) {
@@ -190,8 +193,10 @@ public final class Sort {
             return options.limited(elements);
         }
         List<Item> items = new ArrayList<>(elements.size());
+        Room.Tally tally = database.room().tally();
         for (byte[] element : elements) {
             byte[] by = options.by == null ? element : options.by.find(database, context, element);
+            tally.add(by == null || options.by == null ? 0 : by.length);
             items.add(new Item(element, by, options.isText || by == null ? 0 : number(by)));
         }
         Comparator<Item> order = options.isText ? Item.BY_TEXT : Item.BY_NUMBER;
@@ -214,9 +219,10 @@ public final class Sort {
         };
     }
 
-    private static List<byte[]> members(Fields set) {
+    private List<byte[]> members(Fields set) {
         List<byte[]> members = new ArrayList<>();
-        set.visit(EMPTY, (member, marked, bytes, offset, length) -> members.add(member));
+        Room.Tally tally = database.room().tally();
+        set.visit(EMPTY, (member, marked, bytes, offset, length) -> members.add(tally.add(member)));
         return members;
     }
 

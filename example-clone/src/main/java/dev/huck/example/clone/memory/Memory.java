@@ -4,7 +4,6 @@ import static dev.huck.raft.api.Arity.arity;
 
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Value;
-import dev.huck.example.clone.tree.KeyTree;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
@@ -42,20 +41,6 @@ public final class Memory {
             reply.nil();
             return;
         }
-        reply.integer(key.length + bytes(database, value));
-    }
-
-    /** What a value of the selected database adds to the weight of the data. */
-    static long bytes(Database database, Value value) {
-        long[] bytes = {(long) KeyTree.ENTRY + value.content().length};
-        if (value.hasCollection()) {
-            database.elements()
-                    .collection(value.collection())
-                    .visit(new byte[0], (place, marked, all, from, length) -> {
-                        bytes[0] += (long) KeyTree.ENTRY + place.length + length;
-                        return true;
-                    });
-        }
-        return bytes[0];
+        reply.integer(key.length + database.weight(value));
     }
 }

@@ -26,7 +26,7 @@ public final class Payload {
             @Override
             public synchronized void write(byte[] more, int offset, int length) {
                 if (length > RdbInput.LONGEST - size()) {
-                    throw new UncheckedIOException(RdbInput.tooLarge());
+                    throw new UncheckedIOException(RdbInput.tooLarge(RdbInput.LONGEST));
                 }
                 super.write(more, offset, length);
             }
@@ -55,16 +55,24 @@ public final class Payload {
         return payload.length - FOOTER;
     }
 
-    /** The content of an intact payload. */
-    public static RdbInput content(byte[] payload) {
+    /**
+     * The content of an intact payload.
+     *
+     * @param most bytes that may be unpacked
+     */
+    public static RdbInput content(byte[] payload, long most) {
         RdbInput in = new RdbInput(new ByteArrayInputStream(payload, 0, length(payload)));
-        in.limit();
+        in.limit(most);
         return in;
     }
 
-    /** Reads the value in an intact payload. If this throws, the sink may have got a part of it. */
-    public static void read(byte[] payload, ValueSink sink) throws IOException {
-        RdbInput in = content(payload);
+    /**
+     * Reads the value in an intact payload. If this throws, the sink may have got a part of it.
+     *
+     * @param most bytes that may be unpacked
+     */
+    public static void read(byte[] payload, long most, ValueSink sink) throws IOException {
+        RdbInput in = content(payload, most);
         try {
             new ValueReader(in, sink).read(in.next());
         } catch (EOFException e) {

@@ -29,6 +29,7 @@ public final class RdbInput {
     private final Crc64 checksum = new Crc64();
     private long position;
     private long room = Long.MAX_VALUE;
+    private long most = LONGEST;
 
     RdbInput(InputStream in) {
         this.in = in;
@@ -36,7 +37,13 @@ public final class RdbInput {
 
     /** From now on, what is unpacked may be as large as the longest string. A few bytes can stand for very many. */
     void limit() {
-        room = LONGEST + OVERHEAD;
+        room = most + OVERHEAD;
+    }
+
+    /** The same, or less. */
+    void limit(long bytes) {
+        most = Math.min(LONGEST, bytes);
+        limit();
     }
 
     void unlimit() {
@@ -47,13 +54,14 @@ public final class RdbInput {
     public byte[] counted(byte[] element) throws RdbException {
         room -= element.length + OVERHEAD;
         if (room < 0) {
-            throw tooLarge();
+            throw tooLarge(most);
         }
         return element;
     }
 
-    static RdbException tooLarge() {
-        return RdbException.unsupported("a value that takes more than " + (LONGEST >> 20) + " MB in one piece");
+    static RdbException tooLarge(long most) {
+        String why = most < LONGEST ? ", as the heap (-Xmx) has no more room" : "";
+        return RdbException.unsupported("a value that takes more than " + (most >> 20) + " MB in one piece" + why);
     }
 
     /** How many bytes were read. */
@@ -137,7 +145,7 @@ public final class RdbInput {
         int compressed = length(number());
         int size = length(number());
         if (size > room) {
-            throw tooLarge();
+            throw tooLarge(most);
         }
         return Lzf.expand(bytes(compressed), size);
     }

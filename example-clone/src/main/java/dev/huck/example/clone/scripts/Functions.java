@@ -3,6 +3,7 @@ package dev.huck.example.clone.scripts;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
+import dev.huck.example.clone.data.Room;
 import dev.huck.example.clone.data.Upgrade;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -22,8 +23,10 @@ import java.util.List;
 final class Functions {
     private final Scripts scripts;
     private final Libraries libraries;
+    private final Room room;
 
-    Functions(Scripts scripts, Libraries libraries) {
+    Functions(Scripts scripts, Libraries libraries, Room room) {
+        this.room = room;
         this.scripts = scripts;
         this.libraries = libraries;
     }
@@ -195,7 +198,7 @@ final class Functions {
     private void restore(WriteContext context, Command command, Reply reply) throws IOException {
         Upgrade.needScripts(context.version(), command);
         List<Library> restored = new ArrayList<>();
-        for (byte[] source : LibraryDump.read(command.bytes(1))) {
+        for (byte[] source : LibraryDump.read(command.bytes(1), room.longest())) {
             restored.add(scripts.library(source));
         }
         libraries.add(

@@ -21,9 +21,9 @@ final class LibraryDump {
     }
 
     /** Returns the texts. */
-    static List<byte[]> read(byte[] dump) {
+    static List<byte[]> read(byte[] dump, long mostBytes) {
         Payload.checkIntact(dump);
-        RdbInput in = Payload.content(dump);
+        RdbInput in = Payload.content(dump, mostBytes);
         List<byte[]> sources = new ArrayList<>();
         try {
             while (in.position() < Payload.length(dump)) {

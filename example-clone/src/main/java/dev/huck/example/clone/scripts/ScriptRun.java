@@ -1,5 +1,6 @@
 package dev.huck.example.clone.scripts;
 
+import dev.huck.example.clone.data.Room;
 import dev.huck.example.clone.streams.StreamReadOptions;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -57,8 +58,12 @@ final class ScriptRun implements ScriptEngine.Run {
     private final CommandTable common;
     private final ScriptUser user;
     private final boolean isReadOnly;
+    private final Room room;
+    private final Room.Tally published;
     private final List<byte[]> keys = new ArrayList<>();
     private final List<byte[]> arguments = new ArrayList<>();
+    /** How much longer its commands that need memory were than the script's own. */
+    private long added;
 
     /**
      * Creates the object.
@@ -71,12 +76,16 @@ final class ScriptRun implements ScriptEngine.Run {
             CommandTable commands,
             CommandTable common,
             ScriptUser user,
+            Room room,
             Command eval,
             boolean isReadOnly) {
         this.context = context;
         this.commands = commands;
         this.common = common;
         this.user = user;
+        this.room = room;
+        this.published = room.tally();
+        this.added = -eval.encodedLength();
         this.isReadOnly = isReadOnly;
         long last = 1 + eval.integer(1);
         for (int i = 2; i < eval.count(); i++) {
@@ -125,6 +134,22 @@ final class ScriptRun implements ScriptEngine.Run {
             throw new CommandException("ERR Write commands are not allowed from read-only scripts.");
         }
         StreamReadOptions.checkInScript(command);
+        count(spec, command);
         table.run(context, command, reply);
+    }
+
+    /** A script that only passes its arguments on is left to the engine like any other write, and is not stopped halfway. */
+    private void count(CommandSpec spec, Command command) {
+        if (spec.flags().contains("denyoom")) {
+            room.took(added, command.encodedLength());
+            added += command.encodedLength();
+        } else if (spec.flags().contains("pubsub")) { // Messages are kept until the script ends.
+            published.add((long) command.length(0) + command.length(1));
+        }
+    }
+
+    @Override
+    public long longest() {
+        return room.longest();
     }
 }

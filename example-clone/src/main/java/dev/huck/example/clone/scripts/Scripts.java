@@ -75,7 +75,7 @@ public final class Scripts {
                 (command, reply) -> reply.error("NOTBUSY No scripts in execution right now."),
                 spec -> spec.flags("noscript", "allow_busy")
                         .help("Does nothing: a script that takes too long ends by itself."));
-        new Functions(this, libraries).declare(table);
+        new Functions(this, libraries, database.room()).declare(table);
     }
 
     private void declare(CommandTable.Builder table, RunCommand kind) {
@@ -186,7 +186,10 @@ public final class Scripts {
             admit(header.flags());
         }
         boolean mayOnlyRead = kind.isReadOnly || header.flags().contains(ScriptHeader.NO_WRITES);
-        alone(() -> engine().run(code, new ScriptRun(context, commands, common, user, command, mayOnlyRead), reply));
+        alone(() -> engine().run(
+                        code,
+                        new ScriptRun(context, commands, common, user, database.room(), command, mayOnlyRead),
+                        reply));
     }
 
     private void call(WriteContext context, Command command, Reply reply, boolean isReadOnly) throws IOException {
@@ -205,7 +208,7 @@ public final class Scripts {
         alone(() -> engine().call(
                         code(library.source()),
                         function.name(),
-                        new ScriptRun(context, commands, common, user, command, mayOnlyRead),
+                        new ScriptRun(context, commands, common, user, database.room(), command, mayOnlyRead),
                         reply));
     }
 

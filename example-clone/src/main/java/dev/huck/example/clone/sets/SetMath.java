@@ -5,6 +5,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 import dev.huck.example.clone.common.NumKeys;
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Fields;
+import dev.huck.example.clone.data.Room;
 import dev.huck.example.clone.data.Value;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -33,8 +34,8 @@ public final class SetMath {
     public void declare(CommandTable.Builder table) {
         table.group("set", "@set");
         declare(table, "sinter", sets -> intersection(sets, 0), "the members that are in each of several sets");
-        declare(table, "sunion", SetMath::union, "the members of several sets");
-        declare(table, "sdiff", SetMath::difference, "the members of the first set that are in no other one");
+        declare(table, "sunion", this::union, "the members of several sets");
+        declare(table, "sdiff", this::difference, "the members of the first set that are in no other one");
         table.read("sintercard", atLeast(2), this::sintercard, spec -> spec.keys(
                         KeySpec.counted(1).access("RO", "access"))
                 .check(command -> NumKeys.of(command, 0).limit(command))
@@ -77,6 +78,9 @@ public final class SetMath {
     }
 
     private void store(WriteContext context, Command command, Reply reply, Collection<byte[]> members) {
+        Room.Tally tally = database.room().tally();
+        members.forEach(tally::add);
+        tally.take();
         Fields target = database.fields(null, KIND);
         members.forEach(member -> target.put(member, Sets.NOTHING));
         database.replace(context, command.bytes(0), KIND, target);
@@ -94,35 +98,40 @@ public final class SetMath {
      *
      * @param most how many are enough; 0 for all
      */
-    private static List<byte[]> intersection(List<Fields> sets, long most) {
+    private List<byte[]> intersection(List<Fields> sets, long most) {
         List<Fields> sorted =
                 sets.stream().sorted(Comparator.comparingLong(Fields::size)).toList();
         List<byte[]> common = new ArrayList<>();
+        Room.Tally tally = database.room().tally();
         sorted.get(0).visit(Sets.NOTHING, (member, marked, bytes, offset, length) -> {
             if (sorted.stream().skip(1).allMatch(set -> set.get(member) != null)) {
-                common.add(member);
+                common.add(tally.add(member));
             }
             return common.size() != most || most == 0;
         });
         return common;
     }
 
-    private static Collection<byte[]> union(List<Fields> sets) {
+    private Collection<byte[]> union(List<Fields> sets) {
         TreeSet<byte[]> all = new TreeSet<>(Arrays::compareUnsigned);
+        Room.Tally tally = database.room().tally();
         for (Fields set : sets) {
             set.visit(Sets.NOTHING, (member, marked, bytes, offset, length) -> {
-                all.add(member);
+                if (all.add(member)) {
+                    tally.add(member);
+                }
                 return true;
             });
         }
         return all;
     }
 
-    private static List<byte[]> difference(List<Fields> sets) {
+    private List<byte[]> difference(List<Fields> sets) {
         List<byte[]> rest = new ArrayList<>();
+        Room.Tally tally = database.room().tally();
         sets.get(0).visit(Sets.NOTHING, (member, marked, bytes, offset, length) -> {
             if (sets.stream().skip(1).allMatch(set -> set.get(member) == null)) {
-                rest.add(member);
+                rest.add(tally.add(member));
             }
             return true;
         });

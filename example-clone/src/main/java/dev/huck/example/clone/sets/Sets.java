@@ -8,6 +8,7 @@ import dev.huck.example.clone.common.Picks;
 import dev.huck.example.clone.common.Replies;
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Fields;
+import dev.huck.example.clone.data.Room;
 import dev.huck.example.clone.data.Value;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -137,9 +138,8 @@ public final class Sets {
         boolean isOne = command.count() == 1;
         long count = isOne ? 1 : Arguments.positive(command, 1);
         List<byte[]> popped = new ArrayList<>();
-        for (long place : Picks.of(context.random(), set.size(), count)) {
-            popped.add(set.nth(place));
-        }
+        Room.Tally tally = database.room().tally();
+        Picks.of(context.random(), set.size(), count, tally).forEach(place -> popped.add(tally.add(set.nth(place))));
         popped.forEach(set::remove);
         if (!popped.isEmpty()) {
             database.store(context, key, old, KIND, set);
@@ -162,7 +162,13 @@ public final class Sets {
     }
 
     private void srandmember(ReadContext context, Command command, Reply reply) {
-        Picks.write(context, command, reply, database.fields(context, command.bytes(0), KIND), member -> {});
+        Picks.write(
+                context,
+                command,
+                reply,
+                database.room(),
+                database.fields(context, command.bytes(0), KIND),
+                member -> {});
     }
 
     private void sismember(ReadContext context, Command command, Reply reply) {

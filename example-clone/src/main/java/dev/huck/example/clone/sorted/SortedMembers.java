@@ -8,6 +8,7 @@ import dev.huck.example.clone.tree.Region;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SortedMembers {
     private static final byte[] FIRST = {};
+    private static final int FEW = 128;
 
     /** A member with its score. */
     public @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -115,6 +117,18 @@ public final class SortedMembers {
 
     /** Members in order. */
     public List<Member> members(Range range) {
+        return members(range, elements.tally()::add);
+    }
+
+    /** Removes members by their positions, a few at a time, as it has to work when memory is short. */
+    void remove(Range range) {
+        for (long left = range.count(); left > 0; left -= FEW) {
+            members(new Range(range.from(), Math.min(left, FEW)), place -> place)
+                    .forEach(member -> remove(member.name));
+        }
+    }
+
+    private List<Member> members(Range range, UnaryOperator<byte[]> counted) {
         List<Member> found = new ArrayList<>();
         if (range.count() == 0) {
             return found;
@@ -126,7 +140,7 @@ public final class SortedMembers {
             return found;
         }
         order.visit(order.nth(range.from()), (place, marked, bytes, offset, length) -> {
-            found.add(Member.of(place));
+            found.add(Member.of(counted.apply(place)));
             return found.size() < range.count();
         });
         return found;

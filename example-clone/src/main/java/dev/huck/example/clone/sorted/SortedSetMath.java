@@ -5,6 +5,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 import dev.huck.example.clone.common.NumKeys;
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Fields;
+import dev.huck.example.clone.data.Room;
 import dev.huck.example.clone.data.Value;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -67,15 +68,14 @@ public final class SortedSetMath {
     public void declare(CommandTable.Builder table) {
         table.group("sorted-set", "@sortedset");
         String[] options = {"[WEIGHTS weight [weight ...]]", "[AGGREGATE SUM|MIN|MAX]"};
-        declare(table, "zunion", SortedSetMath::union, "the members of several sorted sets", options);
-        declare(table, "zinter", SortedSetMath::intersection, "the members that several sorted sets share", options);
-        declare(table, "zdiff", SortedSetMath::difference, "the members of the first sorted set that are in no other");
+        declare(table, "zunion", this::union, "the members of several sorted sets", options);
+        declare(table, "zinter", this::intersection, "the members that several sorted sets share", options);
+        declare(table, "zdiff", this::difference, "the members of the first sorted set that are in no other");
         table.read(
                 "zintercard",
                 atLeast(2),
-                (context, command, reply) -> reply.integer(combine(context, command, 0, SortedSetMath::intersection)
-                        .members
-                        .size()),
+                (context, command, reply) -> reply.integer(
+                        combine(context, command, 0, this::intersection).members.size()),
                 spec -> spec.keys(KeySpec.counted(1).access("RO", "access"))
                         .check(command -> CombineOptions.keys(command, 0))
                         .help(
@@ -147,19 +147,25 @@ public final class SortedSetMath {
                 .toList();
     }
 
-    private static Map<byte[], Double> union(List<Source> sources, CombineOptions options) {
+    private Map<byte[], Double> union(List<Source> sources, CombineOptions options) {
         Map<byte[], Double> all = new TreeMap<>(Arrays::compareUnsigned);
+        Room.Tally tally = database.room().tally();
         for (Source source : smallestFirst(sources)) {
             source.fields.visit(FIRST, (member, marked, bytes, offset, length) -> {
+                int before = all.size();
                 all.merge(member, source.score(bytes, offset), options::aggregate);
+                if (all.size() > before) {
+                    tally.add(member);
+                }
                 return true;
             });
         }
         return all;
     }
 
-    private static Map<byte[], Double> intersection(List<Source> sources, CombineOptions options) {
+    private Map<byte[], Double> intersection(List<Source> sources, CombineOptions options) {
         Map<byte[], Double> common = new TreeMap<>(Arrays::compareUnsigned);
+        Room.Tally tally = database.room().tally();
         List<Source> sorted = smallestFirst(sources);
         sorted.get(0).fields.visit(FIRST, (member, marked, bytes, offset, length) -> {
             Double score = sorted.get(0).score(bytes, offset);
@@ -168,19 +174,20 @@ public final class SortedSetMath {
                 score = other == null ? null : (Double) options.aggregate(score, other);
             }
             if (score != null) {
-                common.put(member, score);
+                common.put(tally.add(member), score);
             }
             return options.limit() == 0 || common.size() < options.limit();
         });
         return common;
     }
 
-    private static Map<byte[], Double> difference(List<Source> sources, CombineOptions options) {
+    private Map<byte[], Double> difference(List<Source> sources, CombineOptions options) {
         Map<byte[], Double> rest = new TreeMap<>(Arrays::compareUnsigned);
+        Room.Tally tally = database.room().tally();
         Source first = sources.get(0);
         first.fields.visit(FIRST, (member, marked, bytes, offset, length) -> {
             if (sources.stream().skip(1).allMatch(other -> other.fields.get(member) == null)) {
-                rest.put(member, first.score(bytes, offset));
+                rest.put(tally.add(member), first.score(bytes, offset));
             }
             return true;
         });

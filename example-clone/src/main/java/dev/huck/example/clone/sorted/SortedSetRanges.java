@@ -4,6 +4,7 @@ import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.data.Database;
+import dev.huck.example.clone.data.Range;
 import dev.huck.example.clone.data.Value;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -113,11 +114,11 @@ public final class SortedSetRanges {
         byte[] key = command.bytes(0);
         Value old = database.find(context, key);
         SortedMembers members = SortedSets.of(database, old);
-        List<SortedMembers.Member> removed = members.members(selection.in(members, false));
-        removed.forEach(member -> members.remove(member.name()));
-        if (!removed.isEmpty()) {
+        Range range = selection.in(members, false);
+        members.remove(range);
+        if (range.count() > 0) {
             sets.store(context, key, old, members);
         }
-        reply.integer(removed.size());
+        reply.integer(range.count());
     }
 }

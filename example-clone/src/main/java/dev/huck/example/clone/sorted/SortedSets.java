@@ -6,6 +6,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 import dev.huck.example.clone.common.Picks;
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Queues;
+import dev.huck.example.clone.data.Room;
 import dev.huck.example.clone.data.Value;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -127,6 +128,9 @@ public final class SortedSets {
 
     /** Stores a new sorted set, whatever is there. Returns its size. */
     public long replace(WriteContext context, byte[] key, Iterable<SortedMembers.Member> members) {
+        Room.Tally tally = database.room().tally();
+        members.forEach(member -> tally.add(member.name()));
+        tally.take();
         SortedMembers target = of(database, null);
         members.forEach(member -> target.put(member.name(), member.score()));
         database.replace(context, key, KIND, target.scores());
@@ -188,7 +192,13 @@ public final class SortedSets {
 
     private void zrandmember(ReadContext context, Command command, Reply reply) {
         SortedMembers members = find(database, context, command.bytes(0));
-        Picks.write(context, command, reply, members.scores(), member -> scoreOrNil(reply, members.score(member)));
+        Picks.write(
+                context,
+                command,
+                reply,
+                database.room(),
+                members.scores(),
+                member -> scoreOrNil(reply, members.score(member)));
     }
 
     /** Replies members, and their scores if they are wanted. */

@@ -53,10 +53,11 @@ public final class StreamInfo {
             return;
         }
         long most = listed(command);
+        List<StreamEntry> entries = stream.range(StreamId.MIN, StreamId.MAX, most);
         reply.map(9);
         writeNumbers(reply, stream);
         reply.text("entries");
-        StreamEntry.write(reply, stream.range(StreamId.MIN, StreamId.MAX, most));
+        StreamEntry.write(reply, entries);
         List<StreamGroup> groups = stream.groups();
         reply.text("groups");
         reply.array(groups.size());

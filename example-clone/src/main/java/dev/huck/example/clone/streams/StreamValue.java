@@ -1,6 +1,7 @@
 package dev.huck.example.clone.streams;
 
 import dev.huck.example.clone.data.Elements;
+import dev.huck.example.clone.data.Room;
 import dev.huck.example.clone.data.Settings;
 import dev.huck.example.clone.tree.Region;
 import java.nio.ByteBuffer;
@@ -22,6 +23,9 @@ public final class StreamValue {
     private static final int OF_GROUPS = 3;
 
     private static final int CONTENT = 3 * Long.BYTES + 2 * StreamId.BYTES;
+    /** An entry takes about this many times its length once each of its words is an object. */
+    private static final long DECODED = 3;
+
     private static final byte[] FIRST = {};
 
     private final Elements elements;
@@ -163,11 +167,14 @@ public final class StreamValue {
     /** The first entries from one ID to another, both included. */
     public List<StreamEntry> range(StreamId from, StreamId to, long most) {
         List<StreamEntry> found = new ArrayList<>();
+        Room.Tally tally = elements.tally();
         entries.visit(from.encode(), (key, marked, bytes, offset, size) -> {
             StreamId id = StreamId.decode(key);
-            return found.size() < most
-                    && !id.isAfter(to)
-                    && found.add(StreamEntry.decode(id, ByteBuffer.wrap(bytes, offset, size)));
+            if (found.size() >= most || id.isAfter(to)) {
+                return false;
+            }
+            tally.add(DECODED * size);
+            return found.add(StreamEntry.decode(id, ByteBuffer.wrap(bytes, offset, size)));
         });
         return found;
     }

@@ -51,11 +51,7 @@ public final class BitFields {
         }
     }
 
-    /** The number of bytes that a string has at least after {@code BITFIELD}. */
-    public static int end(Command bitfield) {
-        return end(Operation.all(bitfield));
-    }
-
+    /** The number of bytes that a string has at least after these. */
     private static int end(List<Operation> operations) {
         return operations.stream()
                 .filter(Operation::changes)
@@ -227,6 +223,7 @@ public final class BitFields {
         byte[] key = command.bytes(0);
         Value old = database.find(context, key);
         byte[] string = old == null ? EMPTY : old.content(Value.Kind.STRING);
+        database.room().takeString(string.length, end(operations));
         byte[] changed = Arrays.copyOf(string, Math.max(string.length, end(operations)));
         reply.array(operations.size());
         boolean isChanged = changed.length > string.length;

@@ -4,6 +4,8 @@ import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.data.Database;
+import dev.huck.example.clone.data.Deadlines;
+import dev.huck.example.clone.data.Room;
 import dev.huck.example.clone.data.Value;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -72,11 +74,6 @@ public final class Bits {
         throw new CommandException("ERR bit offset is not an integer or out of range");
     }
 
-    /** The number of bytes that a string has at least after {@code SETBIT}. */
-    public static long end(Command setbit) {
-        return (offset(setbit, 1, 0) >> 3) + 1;
-    }
-
     /** The new bit of {@code SETBIT}; checks all of its arguments. */
     private static boolean isOn(Command setbit) {
         offset(setbit, 1, 0);
@@ -108,6 +105,7 @@ public final class Bits {
         boolean wasOn = isSet(string, bit);
         int at = (int) (bit >> 3);
         if (wasOn != isOn || at >= string.length) {
+            database.room().takeString(string.length, at + 1L);
             byte[] changed = Arrays.copyOf(string, Math.max(string.length, at + 1));
             int mask = 1 << (7 - (bit & 7));
             changed[at] = (byte) (isOn ? changed[at] | mask : changed[at] & ~mask);
@@ -269,10 +267,16 @@ public final class Bits {
 
     private void bitOp(WriteContext context, Command command, Reply reply) {
         List<byte[]> sources = new ArrayList<>();
+        Room.Tally tally = database.room().tally();
+        int longest = 0;
         for (int i = 2; i < command.count(); i++) {
-            byte[] string = database.string(context, command.bytes(i));
-            sources.add(string == null ? EMPTY : string);
+            Value value = database.find(context, command.bytes(i));
+            byte[] string = value == null ? EMPTY : value.content(Value.Kind.STRING);
+            // Only one with a deadline is a copy.
+            sources.add(value == null || value.deadline() == Deadlines.NONE ? string : tally.add(string));
+            longest = Math.max(longest, string.length);
         }
+        database.room().takeString(0, longest);
         byte[] result = Operation.of(command).apply(sources);
         if (result.length == 0) {
             database.remove(context, command.bytes(1));

@@ -95,16 +95,12 @@ public final class Substrings {
     /** Writes over a string from an offset on, which may lie beyond its end. Returns its length. */
     private int overwrite(WriteContext context, byte[] key, Value value, long offset, byte[] part) {
         int end = end(offset, part.length);
+        database.room().takeString(value.content().length, end);
         // Always a copy: a snapshot may still need the old one.
         byte[] changed = Arrays.copyOf(value.content(), Math.max(end, value.content().length));
         System.arraycopy(part, 0, changed, (int) offset, part.length);
         database.set(context, key, value.withContent(changed));
         return changed.length;
-    }
-
-    /** The number of bytes that a string has at least after {@code SETRANGE}. */
-    public static int end(Command setrange) {
-        return setrange.length(2) == 0 ? 0 : end(offset(setrange), setrange.length(2));
     }
 
     /** Where a part ends, unless that is too far. */

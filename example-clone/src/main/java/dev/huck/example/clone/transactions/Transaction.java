@@ -1,7 +1,6 @@
 package dev.huck.example.clone.transactions;
 
 import dev.huck.example.clone.common.Arguments;
-import dev.huck.example.clone.memory.Room;
 import dev.huck.example.clone.scripts.ScriptUser;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -192,11 +191,6 @@ public final class Transaction {
             }
         }
         queued.replaceAll(command -> Objects.requireNonNullElse(ScriptUser.withName(caller, command), command));
-    }
-
-    /** Lets its copies say how much memory there is for them. */
-    void limitCopies(Room room) {
-        queued.replaceAll(command -> Objects.requireNonNullElse(room.withLimit(command), command));
     }
 
     /** All of it as one command for {@link Transactions#run}. */

@@ -8,7 +8,6 @@ import dev.huck.example.clone.common.CommonCommands;
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Queues;
 import dev.huck.example.clone.memory.Eviction;
-import dev.huck.example.clone.memory.Room;
 import dev.huck.example.clone.transactions.Transaction.Watch;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Arity;
@@ -42,7 +41,6 @@ public final class Transactions {
     private final Database database;
     private final Queues queues;
     private final Eviction eviction;
-    private final Room room;
     private final CommandTable common;
     /** By the names of their commands. */
     private final Map<String, Step> steps = new HashMap<>();
@@ -55,11 +53,10 @@ public final class Transactions {
         void take(Applier applier, Command command, Transaction transaction);
     }
 
-    public Transactions(Database database, Queues queues, Eviction eviction, Room room) {
+    public Transactions(Database database, Queues queues, Eviction eviction) {
         this.database = database;
         this.queues = queues;
         this.eviction = eviction;
-        this.room = room;
         this.common = CommonCommands.table(database);
     }
 
@@ -227,7 +224,6 @@ public final class Transactions {
             throw new CommandException("EXECABORT Transaction discarded because of previous errors.");
         }
         transaction.check(caller);
-        transaction.limitCopies(room);
         String name = transaction.takesMemory(commands) ? TRANSACTION : LEAN;
         transaction.checkEndsIn(caller.database());
         if (transaction.isExact()) {

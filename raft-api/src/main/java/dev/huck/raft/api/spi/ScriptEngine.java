@@ -68,6 +68,16 @@ public interface ScriptEngine extends AutoCloseable {
         default boolean mayCall(Command command) {
             return true;
         }
+
+        /**
+         * How many bytes of strings the heap has room for now, in one command or in the script's reply. Asked only for more than a
+         * megabyte.
+         *
+         * @return the same on every node; by default, the engine's own limit holds
+         */
+        default long longest() {
+            return Long.MAX_VALUE;
+        }
     }
 
     /**

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the writes that a machine {@linkplain ReadContext#propose proposes} in its reads. Machine stage only. */
+/** Sends the writes that a machine {@linkplain ReadContext#propose proposes} in its reads. Machine stage only, unless stated otherwise. */
 public final class Proposals {
     private static final Logger LOG = LoggerFactory.getLogger(Proposals.class);
 
@@ -49,7 +49,11 @@ public final class Proposals {
             LOG.error("the machine failed to give the write that it has proposed", e);
             return;
         }
-        Client client = clients.get();
+        send(clients.get(), command);
+    }
+
+    /** Sends a write, and closes the client after its reply. Any thread. */
+    public static void send(Client client, Command command) {
         var unused = client.send(command).thenAccept(result -> {
             client.close();
             if (result instanceof Result.Error error) {

@@ -7,6 +7,7 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.core.entry.SessionTag;
 import dev.huck.raft.core.host.Budget;
+import dev.huck.raft.core.machine.Proposals;
 import dev.huck.raft.core.reply.Faults;
 import dev.huck.raft.core.users.User;
 import dev.huck.raft.core.users.Visitor;
@@ -20,6 +21,7 @@ final class ConnectionCaller implements Caller {
     private final ClientConnection connection;
     private final ReplyQueue replies;
     private final MachineRunner machines;
+    private final ClientContext context;
     private final NodeCommands commands;
     private final @Nullable Visitor visitor;
     private final Budget budget;
@@ -48,6 +50,7 @@ final class ConnectionCaller implements Caller {
         this.connection = connection;
         this.replies = replies;
         this.machines = machines;
+        this.context = context;
         this.commands = context.commands();
         this.budget = context.budget();
         this.visitor = visitor;
@@ -146,6 +149,11 @@ final class ConnectionCaller implements Caller {
     public @Nullable String limitedUser() {
         isKnown = true;
         return visitor == null || visitor.mayAll() ? null : visitor.name();
+    }
+
+    @Override
+    public void propose(Command write) {
+        Proposals.send(LocalClient.ofEngine(context, machines), write);
     }
 
     /** The machine asks only for commands that others carry. */

@@ -1,0 +1,55 @@
+package dev.huck.example.clone.memory;
+
+import dev.huck.example.clone.data.Database;
+import dev.huck.example.clone.data.Room;
+import dev.huck.example.clone.data.Settings;
+import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTable;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the size of this node's heap to the log, for {@link Room}, if the log has another. It waits for a client's write to do so:
+ * a node that has never taken one can still be added to another cluster. Any thread that routes commands.
+ */
+public final class HeapSize {
+    /** Instead of a size: nothing is written. */
+    public static final long UNKNOWN = 0;
+
+    /** The write may be on its way, or lost. */
+    private static final long AGAIN_NANOS = Duration.ofMillis(100).toNanos();
+
+    private final Database database;
+    private final CommandTable commands;
+    private final long bytes;
+
+    private volatile long sentAt = System.nanoTime() - AGAIN_NANOS;
+
+    public HeapSize(Database database, CommandTable commands, long bytes) {
+        this.database = database;
+        this.commands = commands;
+        this.bytes = bytes;
+    }
+
+    /** A command is routed. */
+    public void before(Caller caller, Command command) {
+        // Machines of the same kind seldom have exactly the same memory.
+        boolean differs = Math.abs(database.settings().heapSize() - bytes) > bytes / 8;
+        if (!differs || bytes == UNKNOWN || caller == Caller.NONE || !goesToLog(commands.spec(command))) {
+            return;
+        }
+        long now = System.nanoTime();
+        if (now - sentAt >= AGAIN_NANOS) {
+            sentAt = now;
+            caller.propose(Command.of("config-set", Settings.HEAP_SIZE, bytes));
+        }
+    }
+
+    private static boolean goesToLog(@Nullable CommandSpec spec) {
+        return spec != null
+                && !spec.flags().contains("internal")
+                && (spec.flags().contains("write") || spec.flags().contains("may_grow"));
+    }
+}
