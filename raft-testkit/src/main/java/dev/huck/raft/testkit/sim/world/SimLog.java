@@ -52,6 +52,11 @@ public final class SimLog {
     /** Where a write or a sync failed. Later entries may disappear when another process opens the log. */
     private long trusted = Long.MAX_VALUE;
 
+    /** The last entry at the last sync. A reset moves {@link #syncedLast} without one. */
+    private long lastAtSync;
+    /** What the node file trusts from a failure until the next sync, even if no later entry is left. */
+    private long recorded = Long.MAX_VALUE;
+
     private boolean opened;
 
     /** Copies the log to another disk. */
@@ -222,7 +227,7 @@ public final class SimLog {
             entries.addAll(gone);
             rotten.addAll(damaged);
             syncedLast = synced;
-            trusted = Math.min(trusted, before); // The node file still says the same.
+            distrustAgain(before);
         });
     }
 
@@ -264,14 +269,21 @@ public final class SimLog {
             rotten.addAll(damaged);
             base = before;
             syncedLast = synced;
-            trusted = Math.min(trusted, trustedBefore);
+            distrustAgain(trustedBefore);
         });
+    }
+
+    /** A power failure has brought entries back, and the node file still says the same about them. */
+    private void distrustAgain(long before) {
+        trusted = Math.min(trusted, Math.min(before, recorded));
     }
 
     void sync() {
         if (!doomed) {
             unsynced.clear();
             syncedLast = last().index();
+            lastAtSync = syncedLast;
+            recorded = Long.MAX_VALUE;
         }
     }
 
@@ -282,6 +294,7 @@ public final class SimLog {
 
     void failWrite() {
         trusted = Math.min(trusted, syncedLast);
+        recorded = Math.min(recorded, Math.min(trusted, lastAtSync));
         opened = false;
     }
 
