@@ -38,7 +38,12 @@ class FullHeapIT {
     }
 
     private static void awaitWrites(NodeProcess node) throws Exception {
-        ClusterProcesses.await("a write", () -> "OK".equals(node.ask("SET", "small", "v")) ? node : null);
+        ClusterProcesses.await(
+                "a write, and the size of the heap",
+                () -> "OK".equals(node.ask("SET", "small", "v"))
+                                && !List.of("heap-size", "0").equals(node.ask("CONFIG", "GET", "heap-size"))
+                        ? node
+                        : null);
     }
 
     @Test

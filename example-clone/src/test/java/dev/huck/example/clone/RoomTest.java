@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.example.clone.data.Settings;
 import dev.huck.raft.api.Result;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,6 +43,7 @@ class RoomTest {
         }
         node.send("SET", "string", "x".repeat(ELEMENTS * LONG));
         node.line("RPUSH numbers 1");
+        node.send("SET", "big:1", "x".repeat(ELEMENTS * LONG));
         node.send("SET", "at:1", "x".repeat(LONG));
     }
 
@@ -72,6 +75,10 @@ class RoomTest {
                 "ZPOPMIN zset 60",
                 "LPOP list 60",
                 "SORT set ALPHA",
+                "SORT numbers GET big:* GET big:*",
+                "LMPOP 1 list LEFT COUNT 60",
+                "LCS nothing string",
+                "DUMP list",
                 "XRANGE stream - +",
                 "EVAL return(redis.call('keys','*')) 0",
                 "EVAL return(redis.call('set','k',('x'):rep(9000))) 0",
@@ -120,12 +127,58 @@ class RoomTest {
     }
 
     @Test
+    void norIsOneThatMovesAnElementOrStoresManyShortArguments() {
+        fill();
+        assertEquals(
+                1,
+                node.send("EVAL", "return redis.call('rpush', 'k', redis.call('lpop', 'list'))", 0)
+                        .asLong());
+        List<Object> words =
+                new ArrayList<>(List.of("for i = 1, #ARGV do redis.call('zadd', 'a long name', i, ARGV[i]) end", 0));
+        IntStream.range(0, 2_000).forEach(words::add);
+        assertFalse(node.send("EVAL", words.toArray()).isError());
+    }
+
+    @Test
+    void refusedPopInATransactionIsOneError() {
+        fill();
+        node.line("MULTI");
+        node.line("ZMPOP 1 zset MIN COUNT 60");
+        assertRefused(elements(node.line("EXEC")).get(0));
+    }
+
+    @Test
+    void groupGetsFewerEntriesAtOnceAndLosesNone() {
+        fill();
+        node.line("XADD first * field value");
+        node.line("XGROUP CREATE first g 0");
+        node.line("XGROUP CREATE stream g 0");
+        List<Integer> sizes = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            for (Result stream : elements(node.line("XREADGROUP GROUP g c STREAMS first stream > >"))) {
+                sizes.add(elements(elements(stream).get(1)).size());
+            }
+        }
+        assertEquals(3, sizes.size());
+        assertEquals(1 + ELEMENTS, sizes.stream().mapToInt(size -> size).sum());
+        for (String command : List.of("XAUTOCLAIM stream g other 0 0 COUNT 1000", "SSCAN set 0 COUNT 1000")) {
+            List<Result> page = elements(node.line(command));
+            assertTrue(elements(page.get(1)).size() < ELEMENTS);
+            assertFalse(page.get(0).asString().matches("0(-0)?"));
+        }
+    }
+
+    private static List<Result> elements(Result array) {
+        return ((Result.Array) array).elements();
+    }
+
+    @Test
     void manyCommandsTogetherStopAtTheLimit() {
         node.line("MULTI");
         for (int i = 0; i < 1_000; i++) {
             node.send("SETRANGE", "k" + i, 100_000, "x");
         }
-        List<Result> replies = ((Result.Array) node.line("EXEC")).elements();
+        List<Result> replies = elements(node.line("EXEC"));
         assertEquals(100_001, replies.get(0).asLong());
         assertRefused(replies.get(999));
         assertTrue(machine.database().weight() <= HEAP / 2);
@@ -148,8 +201,9 @@ class RoomTest {
     void dumpThatDoesNotFitLeavesNothing() {
         node.send("RPUSH", "small", "x".repeat(LONG));
         byte[] small = ((Result.Bulk) node.line("DUMP small")).bytes();
+        node.send("RPUSH", "large", "x".repeat(ELEMENTS * LONG));
+        byte[] large = ((Result.Bulk) node.line("DUMP large")).bytes();
         fill();
-        byte[] large = ((Result.Bulk) node.line("DUMP list")).bytes();
         long weight = machine.database().weight();
         assertRefused(node.send("RESTORE", "k", 0, small));
         assertTrue(node.send("RESTORE", "k", 0, large).toString().contains("the heap (-Xmx) has no more room"));

@@ -4,6 +4,7 @@ import dev.huck.example.clone.data.Value;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import java.util.function.Consumer;
 
 /** What {@code LMPOP} and {@code ZMPOP} have in common, with their forms that wait. */
 public final class MultiPops {
@@ -16,8 +17,8 @@ public final class MultiPops {
     /** The part that depends on the type. */
     @FunctionalInterface
     public interface Taker {
-        /** Removes elements at a key that has some, and replies them as one array. */
-        void take(WriteContext context, byte[] key, MultiPop pop, Reply reply);
+        /** Removes elements at a key that has some, and returns what replies them as one array. */
+        Consumer<Reply> take(WriteContext context, byte[] key, MultiPop pop);
     }
 
     /**
@@ -65,9 +66,10 @@ public final class MultiPops {
         if (key == null) {
             return false;
         }
+        Consumer<Reply> taken = taker.take(context, key, pop); // It may be refused, so nothing is replied before.
         reply.array(2);
         reply.bulk(key);
-        taker.take(context, key, pop, reply);
+        taken.accept(reply);
         return true;
     }
 }

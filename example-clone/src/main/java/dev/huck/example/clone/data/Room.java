@@ -33,9 +33,14 @@ public final class Room {
         this.weight = weight;
     }
 
+    /** Of the data. */
+    public long weight() {
+        return weight.getAsLong();
+    }
+
     /** How much the data may grow: up to half of the heap. */
     private long free() {
-        return heap.getAsLong() == 0 ? Long.MAX_VALUE : heap.getAsLong() / 2 - weight.getAsLong();
+        return heap.getAsLong() == 0 ? Long.MAX_VALUE : heap.getAsLong() / 2 - weight();
     }
 
     /** How much a command may use while it runs. There is always some, so that reads and deletes go on. */
@@ -73,14 +78,25 @@ public final class Room {
 
     /** As {@link #take}, for a copy of a value. */
     public void takeCopy(LongSupplier size) {
-        if (free() < weight.getAsLong()) { // Else any value fits, and to weigh one takes as long as to copy it.
+        if (free() < weight()) { // Else any value fits, and to weigh one takes as long as to copy it.
             take(size.getAsLong());
+        }
+    }
+
+    /**
+     * To be called before a command allocates what it only needs while it runs.
+     *
+     * @throws CommandException if there is no room for it
+     */
+    public void use(long bytes) {
+        if (bytes >= LITTLE && bytes > spare()) {
+            throw full();
         }
     }
 
     private CommandException full() {
         return new CommandException("OOM this command needs too much memory: together with the data ("
-                + (weight.getAsLong() >> 20) + " MB), the limit is half of the heap, " + (heap.getAsLong() >> 21)
+                + (weight() >> 20) + " MB), the limit is half of the heap, " + (heap.getAsLong() >> 21)
                 + " MB. Work on fewer elements, delete something, or start all nodes with a larger heap (-Xmx)");
     }
 
@@ -108,13 +124,23 @@ public final class Room {
 
         /** The same by its length. */
         public void add(long length) {
+            if (isFull()) {
+                throw full();
+            }
+            count(length);
+        }
+
+        /** The same without a refusal. */
+        public void count(long length) {
+            bytes += length + OBJECTS;
+        }
+
+        /** Whether one more would be refused: a command that may return fewer stops here. */
+        public boolean isFull() {
             if (bytes >= LITTLE && most == 0) {
                 most = spare();
             }
-            if (bytes >= LITTLE && bytes > most) {
-                throw full();
-            }
-            bytes += length + OBJECTS;
+            return bytes >= LITTLE && bytes > most;
         }
 
         /** As {@link Room#take}, for all of them. They are in memory twice until the command ends. */

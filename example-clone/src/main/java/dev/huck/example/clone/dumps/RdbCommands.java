@@ -58,6 +58,7 @@ public final class RdbCommands {
             reply.nil();
             return;
         }
+        database.room().use(3 * database.weight(value)); // The buffer doubles as it grows, and is copied.
         try {
             reply.bulk(Payload.of(out -> {
                 out.next(RdbValues.type(value.kind()));

@@ -52,7 +52,7 @@ public final class Scan {
 
     private void scan(ReadContext context, Command command, Reply reply) {
         ScanOptions options = ScanOptions.of(command, 0);
-        ScanPage page = new ScanPage(options);
+        ScanPage page = new ScanPage(options, database.room().tally());
         byte[] from = cursors.next(
                 context, options, goesOn -> database.visit(context, BEGINNING, (key, kind) -> goesOn.test(key)));
         database.visit(context, from, (key, kind) -> {
@@ -74,7 +74,7 @@ public final class Scan {
         ScanOptions asked = value == null ? ScanOptions.of(Command.of("", "0"), 0) : ScanOptions.of(command, 1);
         boolean isPacked = fields.collection() == Value.NO_COLLECTION;
         ScanOptions options = isPacked ? asked.forAll() : asked;
-        ScanPage page = new ScanPage(options);
+        ScanPage page = new ScanPage(options, database.room().tally());
         byte[] from = cursors.next(
                 context,
                 options,

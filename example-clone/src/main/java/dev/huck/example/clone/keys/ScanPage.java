@@ -1,5 +1,6 @@
 package dev.huck.example.clone.keys;
 
+import dev.huck.example.clone.data.Room;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import java.util.ArrayList;
@@ -10,10 +11,12 @@ import org.jspecify.annotations.Nullable;
 final class ScanPage {
     private final ScanOptions options;
     private final List<byte[]> found = new ArrayList<>();
+    private final Room.Tally tally;
     private long left;
     private byte @Nullable [] next;
 
-    ScanPage(ScanOptions options) {
+    ScanPage(ScanOptions options, Room.Tally tally) {
+        this.tally = tally;
         this.options = options;
         left = options.count();
     }
@@ -23,7 +26,7 @@ final class ScanPage {
         if (options.pattern().isBehind(key)) {
             return false;
         }
-        if (left == 0) {
+        if (left == 0 || tally.isFull()) {
             next = key;
             return false;
         }
@@ -32,6 +35,7 @@ final class ScanPage {
     }
 
     void add(byte[] text) {
+        tally.count(text.length);
         found.add(text);
     }
 

@@ -141,24 +141,30 @@ public final class Sort {
 
     private void read(ReadContext context, Command command, Reply reply) {
         Options options = Options.of(command, false);
-        reply(context, sorted(context, command.bytes(0), options), options, reply);
+        List<byte[]> sorted = sorted(context, command.bytes(0), options);
+        reply.array(sorted.size() * Math.max(1, options.get.size()));
+        sorted.forEach(element -> results(context, element, options, result -> Replies.bulkOrNil(reply, result)));
     }
 
     private void sort(WriteContext context, Command command, Reply reply) {
         Options options = Options.of(command, true);
         List<byte[]> sorted = sorted(context, command.bytes(0), options);
+        // The reply counts too, as in a session every node keeps it.
+        Room.Tally tally = database.room().tally();
+        List<byte @Nullable []> found = new ArrayList<>();
+        sorted.forEach(element -> results(context, element, options, result -> {
+            tally.add(result == null ? 0 : result.length);
+            found.add(result);
+        }));
         if (options.store == null) {
-            reply(context, sorted, options, reply);
+            reply.array(found.size());
+            found.forEach(result -> Replies.bulkOrNil(reply, result));
             return;
         }
-        Room.Tally tally = database.room().tally();
-        List<byte[]> stored = new ArrayList<>();
-        sorted.forEach(element ->
-                results(context, element, options, result -> stored.add(tally.add(result == null ? EMPTY : result))));
         tally.take();
         ListValue list = database.newList();
-        stored.forEach(result -> list.push(result, false));
-        int size = stored.size();
+        found.forEach(result -> list.push(result == null ? EMPTY : result, false));
+        int size = found.size();
         if (size == 0) {
             database.remove(context, options.store);
         } else {
@@ -167,11 +173,6 @@ public final class Sort {
             queues.appeared(context, options.store, Value.Kind.LIST);
         }
         reply.integer(size);
-    }
-
-    private void reply(ReadContext context, List<byte[]> sorted, Options options, Reply reply) {
-        reply.array(sorted.size() * Math.max(1, options.get.size()));
-        sorted.forEach(element -> results(context, element, options, result -> Replies.bulkOrNil(reply, result)));
     }
 
     /** Passes on what is returned for an element. */

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 
 /** Commands that take an element from one of several lists, or move it to another, and may wait for one. */
 public final class ListMoves {
@@ -200,10 +201,12 @@ public final class ListMoves {
         }
     }
 
-    private void takeMany(WriteContext context, byte[] key, MultiPop pop, Reply reply) {
+    private Consumer<Reply> takeMany(WriteContext context, byte[] key, MultiPop pop) {
         Value value = Objects.requireNonNull(database.find(context, key));
         List<byte[]> elements = lists.take(context, key, value, pop.fromStart(), pop.count());
-        reply.array(elements.size());
-        elements.forEach(reply::bulk);
+        return reply -> {
+            reply.array(elements.size());
+            elements.forEach(reply::bulk);
+        };
     }
 }

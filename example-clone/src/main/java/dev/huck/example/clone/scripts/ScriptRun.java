@@ -53,6 +53,9 @@ final class ScriptRun implements ScriptEngine.Run {
             "unsubscribe",
             "wait");
 
+    /** The most that an element weighs beside its bytes. */
+    private static final int ELEMENT = 128;
+
     private final WriteContext context;
     private final CommandTable commands;
     private final CommandTable common;
@@ -62,8 +65,8 @@ final class ScriptRun implements ScriptEngine.Run {
     private final Room.Tally published;
     private final List<byte[]> keys = new ArrayList<>();
     private final List<byte[]> arguments = new ArrayList<>();
-    /** How much longer its commands that need memory were than the script's own. */
-    private long added;
+    /** What the data may weigh without a check. */
+    private final long expected;
 
     /**
      * Creates the object.
@@ -85,7 +88,7 @@ final class ScriptRun implements ScriptEngine.Run {
         this.user = user;
         this.room = room;
         this.published = room.tally();
-        this.added = -eval.encodedLength();
+        this.expected = room.weight() + 2L * eval.encodedLength() + (long) ELEMENT * eval.count();
         this.isReadOnly = isReadOnly;
         long last = 1 + eval.integer(1);
         for (int i = 2; i < eval.count(); i++) {
@@ -138,11 +141,10 @@ final class ScriptRun implements ScriptEngine.Run {
         table.run(context, command, reply);
     }
 
-    /** A script that only passes its arguments on is left to the engine like any other write, and is not stopped halfway. */
+    /** A script that only moves data or stores its arguments is left to the engine like any other write, and is not stopped halfway. */
     private void count(CommandSpec spec, Command command) {
         if (spec.flags().contains("denyoom")) {
-            room.took(added, command.encodedLength());
-            added += command.encodedLength();
+            room.took(room.weight() - expected, command.encodedLength());
         } else if (spec.flags().contains("pubsub")) { // Messages are kept until the script ends.
             published.add((long) command.length(0) + command.length(1));
         }

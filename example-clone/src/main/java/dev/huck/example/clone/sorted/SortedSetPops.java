@@ -18,6 +18,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** Commands that take the members with the lowest or highest scores, and may wait for one. */
 public final class SortedSetPops {
@@ -138,12 +139,14 @@ public final class SortedSetPops {
         }
     }
 
-    private void takeMany(WriteContext context, byte[] key, MultiPop pop, Reply reply) {
+    private Consumer<Reply> takeMany(WriteContext context, byte[] key, MultiPop pop) {
         List<SortedMembers.Member> taken = take(context, key, pop.fromStart(), pop.count());
-        reply.array(taken.size());
-        for (SortedMembers.Member member : taken) {
-            reply.array(2);
-            write(reply, member);
-        }
+        return reply -> {
+            reply.array(taken.size());
+            for (SortedMembers.Member member : taken) {
+                reply.array(2);
+                write(reply, member);
+            }
+        };
     }
 }

@@ -3,6 +3,7 @@ package dev.huck.example.clone.streams;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.data.Deadlines;
+import dev.huck.example.clone.data.Room;
 import dev.huck.example.clone.streams.StreamGroup.Pending;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -54,6 +55,9 @@ public final class StreamClaims {
             group.moveTo(options.lastId, group.read());
         }
         for (StreamId id : options.ids) {
+            if (claim.tally.isFull()) {
+                break;
+            }
             Pending pending = group.pending(id);
             if (pending != null) {
                 claim.consider(pending, options);
@@ -69,7 +73,7 @@ public final class StreamClaims {
         Claim claim = new Claim(context, command);
         List<Pending> next = claim.group.pending(null, options.start, 1);
         for (long looks = options.count * LOOKS;
-                looks > 0 && !next.isEmpty() && claim.size() < options.count;
+                looks > 0 && !next.isEmpty() && claim.size() < options.count && !claim.tally.isFull();
                 looks--) {
             StreamId id = next.get(0).id();
             claim.consider(next.get(0), options);
@@ -88,6 +92,7 @@ public final class StreamClaims {
         private final Command command;
         private final StreamValue stream;
         private final StreamGroup group;
+        private final Room.Tally tally;
         private final List<StreamEntry> taken = new ArrayList<>();
         /** They were pending, but the stream no longer has them. */
         private final List<StreamId> deleted = new ArrayList<>();
@@ -102,6 +107,7 @@ public final class StreamClaims {
             }
             stream = found;
             group = named;
+            tally = found.tally();
         }
 
         void consider(Pending pending, StreamClaimOptions options) {
@@ -121,6 +127,7 @@ public final class StreamClaims {
             }
             long deliveries = options.deliveries >= 0 ? options.deliveries : options.justId ? before : before + 1;
             group.putPending(new Pending(entry.id(), consumer, options.delivered, deliveries));
+            tally.add(entry.size());
             taken.add(entry);
         }
 

@@ -14,6 +14,8 @@ import java.util.List;
 public record StreamEntry(StreamId id, List<byte[]> words) {
     /** Instead of a length of one byte: one of four bytes follows. */
     private static final int LONG = 0xff;
+    /** What Java needs for one, beside its bytes. */
+    private static final long ARRAY = 24;
 
     /** The words, each after its length. */
     byte[] encode() {
@@ -30,6 +32,15 @@ public record StreamEntry(StreamId id, List<byte[]> words) {
             out.put(word);
         }
         return out.array();
+    }
+
+    /** Roughly the memory that it takes like this. */
+    long size() {
+        long size = 0;
+        for (byte[] word : words) {
+            size += word.length + ARRAY;
+        }
+        return size;
     }
 
     static StreamEntry decode(StreamId id, ByteBuffer in) {

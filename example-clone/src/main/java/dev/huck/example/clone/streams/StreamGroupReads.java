@@ -5,6 +5,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Deadlines;
 import dev.huck.example.clone.data.Queues;
+import dev.huck.example.clone.data.Room;
 import dev.huck.example.clone.data.Value;
 import dev.huck.example.clone.streams.StreamGroup.Pending;
 import dev.huck.example.clone.streams.StreamReads.Found;
@@ -64,13 +65,14 @@ public final class StreamGroupReads {
             all.add(stream);
         }
         List<Found> found = new ArrayList<>();
+        Room.Tally tally = database.room().tally();
         for (int i = 0; i < options.size(); i++) {
             StreamValue stream = all.get(i);
             StreamGroup group = Objects.requireNonNull(stream.group(options.group())); // A key may be named twice.
             StreamId after = options.id(i);
             List<StreamEntry> entries = after == null
-                    ? deliver(context, options, i, stream, group)
-                    : deliverAgain(context, options, i, stream, group, after);
+                    ? deliver(context, options, i, stream, group, tally)
+                    : deliverAgain(context, options, i, stream, group, after, tally);
             if (after != null || !entries.isEmpty()) {
                 found.add(new Found(i, entries));
             }
@@ -90,7 +92,8 @@ public final class StreamGroupReads {
             if (group == null) {
                 throw new CommandException("NOGROUP the consumer group this client was blocked on no longer exists");
             }
-            List<StreamEntry> entries = deliver(context, options, i, stream, group);
+            List<StreamEntry> entries =
+                    deliver(context, options, i, stream, group, database.room().tally());
             if (!entries.isEmpty()) {
                 return List.of(new Found(i, entries));
             }
@@ -100,8 +103,13 @@ public final class StreamGroupReads {
 
     /** Entries that nobody in the group has got. Changes nothing if there are none. */
     private List<StreamEntry> deliver(
-            WriteContext context, StreamReadOptions options, int which, StreamValue stream, StreamGroup group) {
-        List<StreamEntry> entries = stream.after(group.lastDelivered(), options.most(context.hasWaited()));
+            WriteContext context,
+            StreamReadOptions options,
+            int which,
+            StreamValue stream,
+            StreamGroup group,
+            Room.Tally tally) {
+        List<StreamEntry> entries = stream.after(group.lastDelivered(), options.most(context.hasWaited()), tally);
         if (entries.isEmpty()) {
             return entries;
         }
@@ -126,12 +134,17 @@ public final class StreamGroupReads {
             int which,
             StreamValue stream,
             StreamGroup group,
-            StreamId after) {
+            StreamId after,
+            Room.Tally tally) {
         byte[] consumer = options.consumer();
         groups.see(context, options.key(which), group, consumer);
         List<StreamEntry> entries = new ArrayList<>();
         for (Pending pending : group.pending(consumer, after.next(), options.most(false))) {
+            if (tally.isFull()) {
+                break;
+            }
             StreamEntry entry = stream.entry(pending.id());
+            tally.add(entry == null ? 0 : entry.size());
             if (entry != null) {
                 group.putPending(new Pending(pending.id(), consumer, Deadlines.now(context), pending.deliveries() + 1));
             }

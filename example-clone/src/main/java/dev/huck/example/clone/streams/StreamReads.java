@@ -4,6 +4,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Queues;
+import dev.huck.example.clone.data.Room;
 import dev.huck.example.clone.data.Value;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
@@ -79,10 +80,11 @@ public final class StreamReads {
 
     private List<Found> find(ReadContext context, StreamReadOptions options, List<StreamId> positions) {
         List<Found> found = new ArrayList<>();
+        Room.Tally tally = database.room().tally();
         for (int i = 0; i < options.size(); i++) {
             StreamValue stream = streams.find(context, options.key(i));
             List<StreamEntry> entries =
-                    stream == null ? List.of() : stream.after(positions.get(i), options.most(false));
+                    stream == null ? List.of() : stream.after(positions.get(i), options.most(false), tally);
             if (!entries.isEmpty()) {
                 found.add(new Found(i, entries));
             }
@@ -118,7 +120,8 @@ public final class StreamReads {
             if (value != null && value.kind() == Value.Kind.STREAM) {
                 StreamId given = options.id(i);
                 StreamId position = given != null ? given : StreamId.read(positions.position(i * StreamId.BYTES));
-                List<StreamEntry> entries = streams.of(value).after(position, options.most(true));
+                List<StreamEntry> entries = streams.of(value)
+                        .after(position, options.most(true), database.room().tally());
                 if (!entries.isEmpty()) {
                     return List.of(new Found(i, entries));
                 }

@@ -23,9 +23,6 @@ public final class StreamValue {
     private static final int OF_GROUPS = 3;
 
     private static final int CONTENT = 3 * Long.BYTES + 2 * StreamId.BYTES;
-    /** An entry takes about this many times its length once each of its words is an object. */
-    private static final long DECODED = 3;
-
     private static final byte[] FIRST = {};
 
     private final Elements elements;
@@ -166,17 +163,26 @@ public final class StreamValue {
 
     /** The first entries from one ID to another, both included. */
     public List<StreamEntry> range(StreamId from, StreamId to, long most) {
+        return range(from, to, most, elements.tally(), false);
+    }
+
+    private List<StreamEntry> range(StreamId from, StreamId to, long most, Room.Tally tally, boolean mayEndEarly) {
         List<StreamEntry> found = new ArrayList<>();
-        Room.Tally tally = elements.tally();
         entries.visit(from.encode(), (key, marked, bytes, offset, size) -> {
             StreamId id = StreamId.decode(key);
-            if (found.size() >= most || id.isAfter(to)) {
+            if (found.size() >= most || id.isAfter(to) || (mayEndEarly && tally.isFull())) {
                 return false;
             }
-            tally.add(DECODED * size);
-            return found.add(StreamEntry.decode(id, ByteBuffer.wrap(bytes, offset, size)));
+            StreamEntry entry = StreamEntry.decode(id, ByteBuffer.wrap(bytes, offset, size));
+            tally.add(entry.size());
+            return found.add(entry);
         });
         return found;
+    }
+
+    /** Counts entries that a command collects. */
+    Room.Tally tally() {
+        return elements.tally();
     }
 
     /** The last entries from one ID to another, newest first. */
@@ -189,9 +195,9 @@ public final class StreamValue {
         return found;
     }
 
-    /** The first entries after an ID. */
-    List<StreamEntry> after(StreamId id, long most) {
-        return id.equals(StreamId.MAX) ? List.of() : range(id.next(), StreamId.MAX, most);
+    /** The first entries after an ID; fewer if memory is short, as the reader will go on from the last. */
+    List<StreamEntry> after(StreamId id, long most, Room.Tally tally) {
+        return id.equals(StreamId.MAX) ? List.of() : range(id.next(), StreamId.MAX, most, tally, true);
     }
 
     @Nullable

@@ -153,7 +153,9 @@ final class ConnectionCaller implements Caller {
 
     @Override
     public void propose(Command write) {
-        Proposals.send(LocalClient.ofEngine(context, machines), write);
+        LocalClient client = LocalClient.ofEngine(context, machines);
+        client.waitForLeaders(); // As this connection's command may, which must not overtake it then.
+        Proposals.send(client, write);
     }
 
     /** The machine asks only for commands that others carry. */

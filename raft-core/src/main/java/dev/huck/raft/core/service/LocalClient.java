@@ -80,6 +80,11 @@ public final class LocalClient implements Client {
         return new LocalClient(context, machines, "engine", false, null);
     }
 
+    /** Lets its commands wait a while if no leader is known. */
+    void waitForLeaders() {
+        commands.replies().waitForLeaders();
+    }
+
     /**
      * Whether somebody may run a command.
      *
