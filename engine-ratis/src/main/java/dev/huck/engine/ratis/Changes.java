@@ -139,7 +139,7 @@ final class Changes {
                 RaftGroup group = ratis.describe(address.strip()).getGroup();
                 Map<MemberName, Boolean> members = learning(group.getPeers());
                 if (!members.containsValue(false)) {
-                    throw new IOException(address + " is no member of a cluster");
+                    throw new IOException(address + " has not joined a cluster yet: give --join a member's address");
                 }
                 refuseNamesake(folder.name(), members.keySet());
                 if (folder.cluster() == null) {
@@ -238,8 +238,8 @@ final class Changes {
             });
         } catch (IOException e) {
             throw new HuckException.Rejected("ERR no answer in time from " + address
-                    + ": check that a node with the engine 'ratis' runs there; nothing was changed (" + e.getMessage()
-                    + ")");
+                    + ": check that a node with the engine 'ratis' runs there, and try again; the members are the same,"
+                    + " but that node may have left its own cluster to wait for this one (" + e.getMessage() + ")");
         }
     }
 
