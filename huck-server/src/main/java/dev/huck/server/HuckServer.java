@@ -169,6 +169,12 @@ public final class HuckServer {
      * @param arguments the command line
      */
     public void run(String... arguments) {
-        System.exit(new Program(this, Environment.variables(), System.out, System.err, Node::open).run(arguments));
+        Runtime runtime = Runtime.getRuntime();
+        int code = new Program(this, Environment.variables(), System.out, System.err, Node::open).run(arguments);
+        try {
+            runtime.exit(code);
+        } catch (OutOfMemoryError e) {
+            runtime.halt(code);
+        }
     }
 }

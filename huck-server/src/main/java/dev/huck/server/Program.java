@@ -12,10 +12,13 @@ import dev.huck.raft.api.spi.LogStoreProvider;
 import dev.huck.raft.api.spi.Providers;
 import java.io.PrintStream;
 import java.lang.module.ModuleDescriptor;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -33,6 +36,8 @@ final class Program {
     static final int FAILED = 3;
     /** No exit code: the node has stopped so as to join a cluster when it is opened again. */
     private static final int INVITED = -1;
+    /** How long a node may take to stop, besides handing over. Longer than it waits for a disk that hangs. */
+    private static final Duration STOPPING = Duration.ofSeconds(60);
 
     private final HuckServer server;
     private final Map<String, String> environment;
@@ -40,6 +45,10 @@ final class Program {
     private final PrintStream err;
     private final BiFunction<Options, Supplier<? extends Machine>, Node> opener;
     private final AtomicBoolean ending = new AtomicBoolean();
+    /** Made in advance, as there is no memory for it when it is needed. */
+    private final byte[] noMemory;
+
+    private boolean hasOpened;
 
     Program(
             HuckServer server,
@@ -52,6 +61,9 @@ final class Program {
         this.out = out;
         this.err = err;
         this.opener = opener;
+        this.noMemory = (server.name + ": stopped: out of memory; start it with a larger heap (-Xmx)"
+                        + System.lineSeparator())
+                .getBytes(StandardCharsets.UTF_8);
     }
 
     /** Runs and returns the exit code. */
@@ -113,6 +125,24 @@ final class Program {
                 end = serve(options, initOnly, systemd);
             } while (end == INVITED);
             return end;
+        } catch (Error e) {
+            if (!hasOpened) {
+                throw e;
+            }
+            // If it ended only this thread, the node's threads could keep the process alive.
+            ending.set(true);
+            complainOf(e);
+            return FAILED;
+        }
+    }
+
+    /** Works without memory, too. */
+    private void complainOf(Error error) {
+        try {
+            complain(
+                    "stopped: " + (error instanceof OutOfMemoryError ? "out of memory: " + error.getMessage() : error));
+        } catch (Error again) {
+            err.write(noMemory, 0, noMemory.length);
         }
     }
 
@@ -123,13 +153,17 @@ final class Program {
         } catch (HuckException e) {
             complain("can't start: " + plain(e));
             return CANNOT_START;
+        } catch (OutOfMemoryError e) {
+            complain("can't start: out of memory: " + e.getMessage());
+            return CANNOT_START;
         } catch (RuntimeException e) {
             LOG.debug("internal error", e);
             complain("can't start: internal error (-l debug shows where): " + e);
             return CANNOT_START;
         }
+        hasOpened = true;
         boolean hasData = hasData(options);
-        Thread stopper = new Thread(() -> stop(node, systemd), "huck-stop");
+        Thread stopper = new Thread(() -> stop(node, systemd, options), "huck-stop");
         Runtime.getRuntime().addShutdownHook(stopper);
         systemd.listening(node);
         out.println("listening on " + node.address());
@@ -201,13 +235,39 @@ final class Program {
     }
 
     /** Shutdown hook: closes the node, unless it has already stopped by itself. */
-    private void stop(Node node, Systemd systemd) {
+    private void stop(Node node, Systemd systemd, Options options) {
         if (ending.compareAndSet(false, true)) {
-            systemd.stopping();
-            node.close();
-            // Otherwise the JVM's exit code would be that of the signal.
-            Runtime.getRuntime().halt(closed(node));
+            int code = FAILED;
+            try {
+                systemd.stopping();
+                code = close(node, STOPPING.plus(options.electionTimeoutMax().multipliedBy(2)));
+            } finally {
+                // Otherwise the JVM's exit code would be that of the signal.
+                Runtime.getRuntime().halt(code);
+            }
         }
+    }
+
+    /** Closes a node, but does not wait for ever. Returns the exit code. */
+    int close(Node node, Duration patience) {
+        AtomicInteger code = new AtomicInteger(FAILED);
+        Thread closer = new Thread(
+                () -> {
+                    node.close();
+                    code.set(closed(node));
+                },
+                "huck-close");
+        closer.start();
+        try {
+            closer.join(patience.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        if (closer.isAlive()) {
+            complain("did not stop within " + patience.toSeconds() + " s, and ends as if it had been killed");
+            return FAILED;
+        }
+        return code.get();
     }
 
     private int closed(Node node) {

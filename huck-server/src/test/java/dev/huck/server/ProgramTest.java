@@ -15,7 +15,9 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -93,6 +95,29 @@ class ProgramTest {
     }
 
     @Test
+    void nodeThatDoesNotFitIntoTheHeapCannotStart() {
+        assertEquals(1, run(options -> {
+            throw new OutOfMemoryError("Java heap space");
+        }));
+        assertEquals("clone: can't start: out of memory: Java heap space\n", printed(err));
+    }
+
+    /** The JVM does not end while its shutdown hook waits. */
+    @Test
+    void nodeThatDoesNotStopIsNotAwaitedForEver() {
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        Node stuck = new IdleNode(Options.builder().build(), null) {
+            @Override
+            public void close() {
+                released.join();
+            }
+        };
+        assertEquals(3, program(options -> stuck).close(stuck, Duration.ofSeconds(1)));
+        assertEquals("clone: did not stop within 1 s, and ends as if it had been killed\n", printed(err));
+        released.complete(null);
+    }
+
+    @Test
     void wrongCallIsReportedInOneLineAndStartsNothing() {
         assertEquals(2, run(ProgramTest::mustNotOpen, "--durability", "x"));
         assertEquals("", printed(out));
@@ -137,14 +162,17 @@ class ProgramTest {
     }
 
     private int run(Function<Options, Node> opener, String... line) {
+        return program(opener).run(line);
+    }
+
+    private Program program(Function<Options, Node> opener) {
         HuckServer server = HuckServer.of("clone", IdleMachine::new).version("1.2");
         return new Program(
-                        server,
-                        Map.of("HUCK_LOGLEVEL", "quiet"),
-                        new PrintStream(out),
-                        new PrintStream(err),
-                        (options, machine) -> opener.apply(options))
-                .run(line);
+                server,
+                Map.of("HUCK_LOGLEVEL", "quiet"),
+                new PrintStream(out),
+                new PrintStream(err),
+                (options, machine) -> opener.apply(options));
     }
 
     private static Node mustNotOpen(Options options) {

@@ -52,7 +52,6 @@ final class RatisNode extends ServingNode {
     /** Whether this node was the last leader. Only used by {@link #elected}. */
     private boolean led;
 
-    @SuppressWarnings("FutureReturnValueIgnored") // nothing follows it
     static RatisNode open(Options options, Supplier<? extends Machine> machines) {
         Unsupported.refuse(options);
         Path data = NodeFolder.data(options.directory());
@@ -61,7 +60,7 @@ final class RatisNode extends ServingNode {
                 .maxCommandBytes(Math.min(options.maxCommandBytes(), RatisSettings.LONGEST_COMMAND))
                 .build();
         CompletableFuture<RatisNode> opened = new CompletableFuture<>();
-        RealEnvironment environment = new RealEnvironment(inside, cause -> opened.thenAccept(node -> node.fail(cause)));
+        RealEnvironment environment = new RealEnvironment(inside, failuresOf(opened));
         Transport transport = null;
         try {
             transport = environment.openTransport();
@@ -202,8 +201,8 @@ final class RatisNode extends ServingNode {
         return closed();
     }
 
-    /** Something failed for good. Any thread. */
-    private void fail(Throwable cause) {
+    @Override
+    protected void abort(Throwable cause) {
         if (!closing.get()) {
             logFailure(cause);
             end(problem(cause));
@@ -211,9 +210,10 @@ final class RatisNode extends ServingNode {
     }
 
     private void end(@Nullable HuckException problem) {
+        // Everything else is a stage that ends here, or must not wait. Made first, as there may be no memory for it.
+        Thread closer = new Thread(() -> finish(problem, this::stop), "huck-closing-" + options.address());
         if (closing.compareAndSet(false, true)) {
-            // Everything else is a stage that ends here, or must not wait.
-            new Thread(() -> stop(problem), "huck-closing-" + options.address()).start();
+            closer.start();
         }
     }
 
@@ -241,7 +241,6 @@ final class RatisNode extends ServingNode {
         host.stop();
         host.close();
         options.listener().ifPresent(listener -> listener.ended(Optional.ofNullable(problem)));
-        stopped(problem);
     }
 
     /** Waits, each for a short time: until another node leads, until clients have moved, and until all commands are answered. */

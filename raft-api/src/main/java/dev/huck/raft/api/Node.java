@@ -234,7 +234,9 @@ public interface Node extends AutoCloseable {
     CompletionStage<Void> shrinkLog();
 
     /**
-     * Waits until the node has stopped, because of {@link #close} or a failure.
+     * Waits until the node has stopped, because of {@link #close} or a failure. A node that has run out of memory is
+     * awaited for ten seconds at most; if it has not stopped by then, it may hold its port and directory until there is
+     * memory again.
      *
      * @throws InterruptedException when interrupted
      * @throws HuckException if it stopped because of a failure

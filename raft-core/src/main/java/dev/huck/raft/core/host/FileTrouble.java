@@ -21,6 +21,6 @@ public final class FileTrouble {
             }
             return e.getFile() + ": " + e.getClass().getSimpleName();
         }
-        return String.valueOf(cause.getMessage());
+        return (cause instanceof OutOfMemoryError ? "out of memory: " : "") + cause.getMessage();
     }
 }

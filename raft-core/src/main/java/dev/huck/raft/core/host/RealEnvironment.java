@@ -65,6 +65,7 @@ public final class RealEnvironment implements Environment {
      * @throws StartFailed if the directory can't be used
      */
     public RealEnvironment(Options options, Consumer<Throwable> failed) {
+        Reserve.keep();
         this.options = options;
         this.clock = options.clock();
         this.failed = failed;
@@ -268,7 +269,9 @@ public final class RealEnvironment implements Environment {
     @Override
     public synchronized void close() {
         disk.stop();
-        stages.forEach(ThreadStage::close);
+        for (int i = 0; i < stages.size(); i++) { // Needs no memory.
+            stages.get(i).close();
+        }
         boolean ended = true;
         for (ThreadStage stage : stages) {
             ended &= hasEnded(stage);

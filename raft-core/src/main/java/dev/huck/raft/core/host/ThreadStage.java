@@ -15,12 +15,15 @@ import org.slf4j.LoggerFactory;
  * tasks or due timers, the thread sleeps.
  *
  * <p>The thread is never interrupted by us and ignores interrupts by others, as they would close the files it uses.
+ * It ends only when the stage is closed, whatever is thrown. Neither closing nor surviving a failure needs memory.
  */
 public final class ThreadStage implements Stage {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadStage.class);
 
     /** How many tasks may run before timers are checked again. */
     private static final int BATCH = 64;
+    /** Between attempts to report a failure without memory. Each costs a full garbage collection. */
+    private static final long RETRY_NANOS = 500_000_000L;
 
     private final Thread thread;
     private final Consumer<Throwable> failed;
@@ -29,13 +32,13 @@ public final class ThreadStage implements Stage {
     private final PriorityQueue<Wait> waits = new PriorityQueue<>();
     private volatile boolean closed;
     private long waitsSoFar;
-    private boolean ended;
 
     /**
      * Starts the thread.
      *
      * @param name of the thread
-     * @param failed called with anything a task throws, on this thread and before the next task; must stop the node
+     * @param failed called with anything a task throws, on this thread and before the next task; must stop the node.
+     *     If it runs out of memory, it is called again until it succeeds or the stage is closed
      */
     public ThreadStage(String name, Consumer<Throwable> failed) {
         this.failed = failed;
@@ -47,12 +50,9 @@ public final class ThreadStage implements Stage {
     /** {@inheritDoc} Once closed, tasks are dropped. */
     @Override
     public void execute(Runnable task) {
-        if (!closed) {
-            enqueue(task);
+        if (closed) {
+            return;
         }
-    }
-
-    private void enqueue(Runnable task) {
         tasks.add(task);
         // If several threads submit while this one sleeps, only one wakes it.
         if (asleep.get() && asleep.compareAndSet(true, false)) {
@@ -84,10 +84,8 @@ public final class ThreadStage implements Stage {
 
     @Override
     public void close() {
-        if (!closed) {
-            closed = true;
-            enqueue(() -> ended = true);
-        }
+        closed = true;
+        LockSupport.unpark(thread);
     }
 
     /**
@@ -106,10 +104,19 @@ public final class ThreadStage implements Stage {
     }
 
     private void work() {
-        while (!ended) {
-            runDueWaits();
-            if (!runTasks()) {
-                sleep();
+        while (true) {
+            try {
+                // Read first, so that all tasks submitted before the stage was closed are run.
+                boolean last = closed;
+                runDueWaits();
+                if (!runTasks()) {
+                    if (last) {
+                        return;
+                    }
+                    sleep();
+                }
+            } catch (Throwable thrown) {
+                tellFailed(thrown);
             }
         }
     }
@@ -121,20 +128,20 @@ public final class ThreadStage implements Stage {
         long now = System.nanoTime();
         for (Wait first = waits.peek(); first != null && first.until - now <= 0; first = waits.peek()) {
             waits.poll();
-            if (!first.cancelled) {
-                run(first.task);
+            if (!first.cancelled && !closed) {
+                first.task.run();
             }
         }
     }
 
     /** Returns whether there may be more to do. */
     private boolean runTasks() {
-        for (int i = 0; i < BATCH && !ended; i++) {
+        for (int i = 0; i < BATCH; i++) {
             Runnable task = tasks.poll();
             if (task == null) {
                 return i > 0;
             }
-            run(task);
+            task.run();
         }
         return true;
     }
@@ -142,7 +149,7 @@ public final class ThreadStage implements Stage {
     private void sleep() {
         asleep.set(true);
         // A task submitted now either sees that we sleep, or is seen here.
-        if (tasks.isEmpty()) {
+        if (tasks.isEmpty() && !closed) {
             Wait first = waits.peek();
             if (first == null) {
                 LockSupport.park(this);
@@ -158,20 +165,27 @@ public final class ThreadStage implements Stage {
         Thread.interrupted();
     }
 
-    private void run(Runnable task) {
-        try {
-            task.run();
-        } catch (Throwable thrown) {
-            tellFailed(thrown);
-        }
+    private void tellFailed(Throwable thrown) {
+        do {
+            try {
+                failed.accept(thrown);
+                return;
+            } catch (OutOfMemoryError again) {
+                Thread.interrupted();
+                LockSupport.parkNanos(this, RETRY_NANOS);
+            } catch (Throwable again) {
+                log(thrown, again);
+                return;
+            }
+        } while (!closed);
     }
 
-    private void tellFailed(Throwable thrown) {
+    private void log(Throwable thrown, Throwable again) {
         try {
-            failed.accept(thrown);
-        } catch (Throwable again) {
-            again.addSuppressed(thrown);
+            LOG.error("{}: a task failed", thread.getName(), thrown);
             LOG.error("{}: the handler for failures failed itself", thread.getName(), again);
+        } catch (Throwable unlogged) {
+            // Nobody is left to tell, and the node needs this thread to stop.
         }
     }
 

@@ -44,9 +44,8 @@ public final class RaftEngine implements Engine {
     @Override
     public Node open(Options options, Supplier<? extends Machine> machine) {
         LogOutput.check(LoggerFactory.getILoggerFactory(), System.err);
-        // If a stage fails before the node exists, the error is delivered once it does.
         CompletableFuture<RaftNode> opened = new CompletableFuture<>();
-        RealEnvironment environment = new RealEnvironment(options, cause -> deliver(opened, cause));
+        RealEnvironment environment = new RealEnvironment(options, ServingNode.failuresOf(opened));
         try {
             RaftNode node = RaftNode.open(environment, options, machine);
             opened.complete(node);
@@ -60,10 +59,5 @@ public final class RaftEngine implements Engine {
     @Override
     public NodeDirectory directory(Path directory) {
         return StoppedNode.open(directory);
-    }
-
-    @SuppressWarnings("FutureReturnValueIgnored") // nothing follows it
-    private static void deliver(CompletableFuture<RaftNode> opened, Throwable cause) {
-        opened.thenAccept(node -> node.fail(cause));
     }
 }

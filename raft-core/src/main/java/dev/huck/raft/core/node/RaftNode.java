@@ -26,7 +26,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -41,8 +40,10 @@ public final class RaftNode extends ServingNode {
     private final Host host;
     private final ClientService clients;
     private final EventLoop loop;
-    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private final AtomicBoolean closing = new AtomicBoolean();
+    private final AtomicBoolean ending = new AtomicBoolean();
+    /** Made in advance, as there may be no memory for it when it is needed. */
+    private final Consumer<@Nullable HuckException> release = this::release;
 
     /**
      * Opens a node.
@@ -228,25 +229,42 @@ public final class RaftNode extends ServingNode {
         fail(new HuckException.Stopped("ERR the node was killed"));
     }
 
-    /** Something failed for good: stops at once and acknowledges nothing more. Thread-safe. */
-    void fail(Throwable cause) {
+    @Override
+    protected void abort(Throwable cause) {
         logFailure(cause);
-        failure.compareAndSet(null, cause);
         loop.execute(this::stop);
     }
 
     private void stop() {
-        loop.stop(hung -> {
+        try {
+            loop.stop(this::end);
+        } catch (RuntimeException | Error e) {
+            end(e); // The loop does not begin to stop a second time.
+            throw e;
+        }
+    }
+
+    /** Closes what the process has once. Takes what kept the loop from closing its parts, if anything. */
+    private void end(@Nullable Throwable trouble) {
+        if (!ending.compareAndSet(false, true)) {
+            return;
+        }
+        try {
             host.stop();
+        } catch (RuntimeException | Error e) {
+            fail(e);
+        } finally {
             // Even if the node was asked to stop, the last sync may have failed.
-            Throwable cause = failure.get();
-            HuckException problem = problem(cause == null ? hung : cause);
+            Throwable cause = failure();
+            finish(problem(cause == null ? trouble : cause), release);
+        }
+    }
+
+    private void release(@Nullable HuckException problem) {
+        try {
             loop.ended(problem);
-            try {
-                host.close();
-            } finally {
-                stopped(problem);
-            }
-        });
+        } finally {
+            host.close();
+        }
     }
 }

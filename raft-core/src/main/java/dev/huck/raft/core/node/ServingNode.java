@@ -18,14 +18,16 @@ import dev.huck.raft.core.commands.Readiness;
 import dev.huck.raft.core.contract.Cluster;
 import dev.huck.raft.core.host.FileTrouble;
 import dev.huck.raft.core.host.Host;
+import dev.huck.raft.core.host.Reserve;
 import dev.huck.raft.core.peers.Peers;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +36,25 @@ import org.slf4j.LoggerFactory;
 public abstract class ServingNode implements Node, Gateway {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
+    /** How long a node that has run out of memory may take to stop in order. */
+    private static final long LAST_NANOS = 10_000_000_000L;
+
+    private static final long SETTLING_NANOS = 1_000_000_000L;
+
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    /** Made in advance, as there may be no memory for it when it is needed. */
+    private final HuckException noMemory = new HuckException.StorageFailed(
+            "ERR the node stopped: out of memory, with too little left to stop in order", new OutOfMemoryError());
+
+    private volatile boolean isAborted;
+    /** Guards the following fields. Unlike a future, a monitor needs no memory for waiting and waking. */
+    private final Object end = new Object();
+
+    private @Nullable Throwable failure;
+    private boolean isOutOfMemory;
+    private long giveUpAt;
+    private boolean hasEnded;
+    private @Nullable HuckException outcome;
 
     protected ServingNode() {}
 
@@ -50,6 +70,9 @@ public abstract class ServingNode implements Node, Gateway {
      * @return {@link #closed()}
      */
     public abstract CompletionStage<Void> shutdown();
+
+    /** Stops at once and acknowledges nothing more, because of a failure. Any thread, any number of times; does not wait. */
+    protected abstract void abort(Throwable cause);
 
     /**
      * Returns the address at which others reach a node. It may listen on a wildcard address, but can't be reached at one. Its
@@ -157,22 +180,118 @@ public abstract class ServingNode implements Node, Gateway {
 
     @Override
     public void awaitClose() throws InterruptedException {
-        try {
-            closed.get();
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof HuckException problem) {
-                throw problem;
-            }
-            throw new HuckException.Stopped("ERR the node stopped: " + e.getCause());
+        HuckException problem = awaitEnd();
+        if (problem != null) {
+            throw problem;
         }
     }
 
     @Override
     public void close() {
         try {
-            shutdown().toCompletableFuture().join();
-        } catch (CompletionException e) {
-            LOG.debug("the node had already stopped", e);
+            shutdown();
+        } catch (OutOfMemoryError e) {
+            fail(e);
+        }
+        boolean interrupted = false;
+        while (true) {
+            try {
+                awaitEnd();
+                break;
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns what failed, if anything. Needs no memory, and does not wait for ever for a node that has none. */
+    private @Nullable HuckException awaitEnd() throws InterruptedException {
+        synchronized (end) {
+            while (!hasEnded) {
+                long left = giveUpAt - System.nanoTime();
+                if (isOutOfMemory && left <= 0) {
+                    return noMemory;
+                }
+                end.wait(isOutOfMemory ? left / 1_000_000 + 1 : 0);
+            }
+            return outcome;
+        }
+    }
+
+    /** Returns the handler for failures of stages. One that happens before the node exists is delivered once it does. */
+    @SuppressWarnings("FutureReturnValueIgnored") // nothing follows it
+    protected static Consumer<Throwable> failuresOf(CompletableFuture<? extends ServingNode> opened) {
+        // A future needs memory even to be asked, and would swallow what the node throws.
+        AtomicReference<@Nullable ServingNode> known = new AtomicReference<>();
+        opened.thenAccept(known::set);
+        return cause -> {
+            ServingNode node = known.get();
+            if (node != null) {
+                node.fail(cause);
+            } else {
+                opened.thenAccept(later -> later.fail(cause));
+            }
+        };
+    }
+
+    /**
+     * Something failed for good: stops at once and acknowledges nothing more. Thread-safe.
+     *
+     * @throws OutOfMemoryError if there is no memory to stop with; call it again
+     */
+    protected final void fail(Throwable cause) {
+        note(cause);
+        try {
+            if (cause instanceof OutOfMemoryError) {
+                makeRoom();
+            }
+            abort(cause);
+            isAborted = true;
+        } catch (OutOfMemoryError e) {
+            note(e);
+            throw e;
+        }
+    }
+
+    /** Stopping can't be repeated if it fails halfway, so it only begins with some memory. */
+    private void makeRoom() {
+        if (isAborted) {
+            Reserve.release();
+            return;
+        }
+        try {
+            Reserve.requireRoom();
+        } catch (OutOfMemoryError e) {
+            // The thread that fills the heap may not have failed yet, and would take the reserve too.
+            LockSupport.parkNanos(SETTLING_NANOS);
+            Reserve.release();
+            if (!isAborted) {
+                Reserve.requireRoom();
+            }
+        }
+    }
+
+    /** Needs no memory. */
+    private void note(Throwable cause) {
+        synchronized (end) {
+            if (failure == null) {
+                failure = cause;
+            }
+            if (cause instanceof OutOfMemoryError && !isOutOfMemory) {
+                isOutOfMemory = true;
+                giveUpAt = System.nanoTime() + LAST_NANOS;
+                end.notifyAll();
+            }
+        }
+    }
+
+    /** Returns the first failure; null if there was none. */
+    protected final @Nullable Throwable failure() {
+        synchronized (end) {
+            return failure;
         }
     }
 
@@ -182,11 +301,28 @@ public abstract class ServingNode implements Node, Gateway {
     }
 
     /**
-     * The node has stopped.
+     * Runs the last steps of stopping, and reports the end even if they fail.
      *
-     * @param problem null if it was asked to, and nothing failed
+     * @param problem null if the node was asked to stop, and nothing failed
      */
-    protected final void stopped(@Nullable HuckException problem) {
+    protected final void finish(@Nullable HuckException problem, Consumer<@Nullable HuckException> steps) {
+        HuckException told = problem;
+        try {
+            steps.accept(problem);
+        } catch (RuntimeException | Error e) {
+            told = problem == null ? problem(e) : problem;
+            throw e;
+        } finally {
+            stopped(told);
+        }
+    }
+
+    private void stopped(@Nullable HuckException problem) {
+        synchronized (end) {
+            hasEnded = true;
+            outcome = problem;
+            end.notifyAll();
+        }
         if (problem == null) {
             closed.complete(null);
         } else {
@@ -194,8 +330,16 @@ public abstract class ServingNode implements Node, Gateway {
         }
     }
 
-    /** Logs why the node stops. */
+    /** Logs why the node stops, if that is still possible. */
     protected static void logFailure(Throwable cause) {
+        try {
+            log(cause);
+        } catch (RuntimeException | Error unlogged) {
+            // The node must stop all the same. Whoever waits for that learns the cause.
+        }
+    }
+
+    private static void log(Throwable cause) {
         if (cause instanceof HuckException.StartFailed) {
             // As if open() itself had failed: the exception is reported once, to the caller that waits for the node.
             LOG.info("this node stops: it failed to start");
@@ -212,9 +356,13 @@ public abstract class ServingNode implements Node, Gateway {
     }
 
     /** Returns what those are told who wait for the node; null if nothing failed. */
-    protected static @Nullable HuckException problem(@Nullable Throwable cause) {
-        return cause == null || cause instanceof HuckException
-                ? (HuckException) cause
-                : new HuckException.StorageFailed("ERR the node stopped: " + FileTrouble.describe(cause), cause);
+    protected final @Nullable HuckException problem(@Nullable Throwable cause) {
+        try {
+            return cause == null || cause instanceof HuckException
+                    ? (HuckException) cause
+                    : new HuckException.StorageFailed("ERR the node stopped: " + FileTrouble.describe(cause), cause);
+        } catch (OutOfMemoryError e) {
+            return noMemory;
+        }
     }
 }

@@ -244,6 +244,38 @@ class ThreadStageTest {
         assertTrue(other.awaitEnd(LONG));
     }
 
+    /** The JVM, too, throws the same error again when it has no memory for another. */
+    @Test
+    void handlerThatRunsOutOfMemoryIsCalledAgainBeforeTheNextTask() throws Exception {
+        OutOfMemoryError planned = new OutOfMemoryError("as planned");
+        AtomicInteger calls = new AtomicInteger();
+        ThreadStage other = new ThreadStage("another-stage", thrown -> {
+            if (calls.incrementAndGet() == 1) {
+                throw planned;
+            }
+        });
+        CompletableFuture<Integer> next = new CompletableFuture<>();
+        other.execute(() -> {
+            throw planned;
+        });
+        other.execute(() -> next.complete(calls.get()));
+        assertEquals(2, next.get(LONG.toSeconds(), TimeUnit.SECONDS));
+        other.close();
+        assertTrue(other.awaitEnd(LONG));
+    }
+
+    @Test
+    void stageWhoseHandlerNeverHasMemoryCanBeClosed() throws InterruptedException {
+        ThreadStage other = new ThreadStage("another-stage", thrown -> {
+            throw new OutOfMemoryError("the handler too");
+        });
+        other.execute(() -> {
+            throw new OutOfMemoryError("as planned");
+        });
+        other.close();
+        assertTrue(other.awaitEnd(LONG));
+    }
+
     private Thread thread() {
         return onStage(Thread::currentThread);
     }

@@ -428,13 +428,30 @@ class NodeEndTest {
         released.countDown();
     }
 
+    @Test
+    void aNodeThatFailsWhileItStopsEndsAllTheSame() throws Exception {
+        NodeWorld world = new Impatient(store -> store) {
+            @Override
+            void beginsToWait() {
+                throw new IllegalStateException("planned");
+            }
+        };
+        RaftNode node = world.open();
+        node.close();
+        HuckException stopped = assertThrows(HuckException.StorageFailed.class, node::awaitClose);
+        assertTrue(String.valueOf(stopped.getMessage()).contains("planned"), stopped.getMessage());
+        assertTrue(world.transportClosed);
+    }
+
     /** A world in which the test ends the ten seconds for which a node that stops waits for its parts. */
-    private static final class Impatient extends NodeWorld {
+    private static class Impatient extends NodeWorld {
         private final CompletableFuture<Runnable> timeout = new CompletableFuture<>();
 
         Impatient(UnaryOperator<LogStore> logStore) {
             super(logStore);
         }
+
+        void beginsToWait() {}
 
         /** Waits until they have begun. */
         void passTenSeconds() throws Exception {
@@ -458,6 +475,7 @@ class NodeEndTest {
                     if (delayNanos != TimeUnit.SECONDS.toNanos(10)) {
                         return real.schedule(delayNanos, task);
                     }
+                    beginsToWait();
                     AtomicBoolean cancelled = new AtomicBoolean();
                     timeout.complete(() -> real.execute(() -> {
                         if (!cancelled.get()) {

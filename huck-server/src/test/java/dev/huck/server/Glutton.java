@@ -1,0 +1,90 @@
+package dev.huck.server;
+
+import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Node;
+import dev.huck.raft.api.Snapshot;
+import java.io.DataInput;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/** A program whose machine fills the heap to the last byte, and keeps it. */
+final class Glutton implements Machine {
+    private static final Object[] KEPT = new Object[2];
+    private static volatile boolean hungry = true;
+
+    /**
+     * Runs it.
+     *
+     * @param arguments {@code server} and its options, or {@code embedded} and a directory
+     */
+    public static void main(String[] arguments) throws InterruptedException {
+        if (arguments[0].equals("server")) {
+            HuckServer.of("glutton", Glutton::new).run(Arrays.copyOfRange(arguments, 1, arguments.length));
+        } else {
+            embed(Path.of(arguments[1]));
+            System.exit(0);
+        }
+    }
+
+    private static void embed(Path directory) throws InterruptedException {
+        Node node = Node.open(directory, "127.0.0.1:0", Glutton::new);
+        System.out.println("listening on " + node.address());
+        try {
+            node.awaitClose();
+        } catch (HuckException e) {
+            hungry = false;
+            KEPT[0] = null;
+            System.out.println("ended: " + e.getMessage());
+        }
+    }
+
+    /** {@code FILL} fills the heap once; after {@code REFILL}, a thread also takes whatever becomes free. */
+    @Override
+    public void command(Applier applier, Command command) {
+        applier.write(
+                (context, write, reply) -> {
+                    if (write.name().equalsIgnoreCase("refill")) {
+                        Thread thread = new Thread(Glutton::fillForEver);
+                        thread.setDaemon(true);
+                        thread.start();
+                    }
+                    if (hungry) {
+                        throw fill(0);
+                    }
+                },
+                command);
+    }
+
+    private static void fillForEver() {
+        while (hungry) {
+            fill(1);
+        }
+    }
+
+    private static OutOfMemoryError fill(int place) {
+        int size = 1 << 16;
+        while (true) {
+            try {
+                Object[] more = new Object[size];
+                more[0] = KEPT[place];
+                KEPT[place] = more;
+            } catch (OutOfMemoryError e) {
+                if (size == 1) {
+                    return e;
+                }
+                size /= 16;
+            }
+        }
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return out -> {};
+    }
+
+    @Override
+    public void restore(DataInput in) {}
+}
