@@ -97,6 +97,10 @@ final class EntryRunner {
             context.abandon();
             rebuild.failed(e.thrown(), entry.index());
             outcomeUnknown(operations, entry.index());
+        } catch (RuntimeException | Error e) {
+            // The node stops, but until then nobody may read or save an entry that is half applied.
+            state.distrust("MACHINE this node has failed, and is stopping; nothing was done, ask another node");
+            throw e;
         }
     }
 

@@ -1,5 +1,8 @@
 package dev.huck.raft.core.service;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import java.util.Collections;
+import dev.huck.raft.core.entry.Entries;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -285,5 +288,13 @@ final class MachineFaultTest {
         shell.replayAfter(0);
         client.received();
         assertEquals(List.of("applied 1", "applied 1"), shell.loop.told);
+    }
+
+    @Test
+    void entryThatFailsOutsideOfTheMachineLeavesNothingToRead() {
+        LogEntry unreadable = new LogEntry(1, shell.term, new byte[] {Entries.CONFIGURATION});
+        shell.machines.apply(List.of(unreadable), Collections.singletonList(null));
+        assertThrows(RuntimeException.class, shell.stage::run);
+        assertTrue(count().startsWith("-MACHINE this node has failed"));
     }
 }
