@@ -65,6 +65,20 @@ public final class FaultBudget {
     }
 
     /**
+     * Whether a machine may lose its whole log. A node that has lost a few entries may lose more, but it still votes, and one without
+     * a log does not.
+     */
+    boolean mayLoseLog(SimHost host) {
+        Configuration last = host.configuration();
+        return mayForget(host)
+                && (last.members().isEmpty()
+                        || last.isQuorum(store -> {
+                            SimHost other = invariants.host(store);
+                            return other != null && other != host && !other.hasLostLog();
+                        }));
+    }
+
+    /**
      * Includes the machine's own core if it has just crashed, as it may have been the only one to know the newest
      * configuration.
      */

@@ -296,7 +296,7 @@ public final class SimCluster {
     /** Kills a node and deletes its log, unless too many nodes have lost data. */
     public boolean loseLog(SimHost host) {
         SimProcess process = host.process();
-        if (process == null || !process.isAlive() || !budget.mayForget(host)) {
+        if (process == null || !process.isAlive() || !budget.mayLoseLog(host)) {
             return false;
         }
         process.kill();

@@ -45,6 +45,7 @@ public final class SimHost {
     private Configuration configuration = Configuration.EMPTY;
     private int refusals;
     private boolean suspect;
+    private boolean hasLostLog;
     private boolean failing;
     private boolean reverted;
     private @Nullable SimDisk backupDisk;
@@ -377,7 +378,13 @@ public final class SimHost {
         log = new SimLog();
         log.observer(observer);
         suspect = true;
+        hasLostLog = true;
         forget(before);
+    }
+
+    /** Whether its whole log was lost, and has not come back. */
+    public boolean hasLostLog() {
+        return hasLostLog;
     }
 
     /** Notes what its node had acknowledged, if some of that is gone. */
@@ -424,6 +431,7 @@ public final class SimHost {
     /** Notes that its node has all its acknowledged entries back, or claims to. */
     public void remembers() {
         suspect = false;
+        hasLostLog = false;
         forgotten = List.of();
     }
 
