@@ -213,10 +213,10 @@ public final class Boot {
             store.append(List.of(new LogEntry(1, 1, Entries.configuration(now, first))));
             store.sync();
             LOG.info("created a new cluster in {}", options.directory());
-            empty = false;
-        }
-        if (empty) {
+        } else if (empty) {
             return record; // A new node that has not received anything yet.
+        } else {
+            store.sync(); // A killed process may have left it unsynced, and from now on an empty log counts as lost.
         }
         NodeRecord founded = record.withFounded(true);
         file.write(founded);
