@@ -1,18 +1,18 @@
 package dev.huck.raft.core.service;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import java.util.Collections;
-import dev.huck.raft.core.entry.Entries;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.entry.Entries;
 import dev.huck.raft.core.testing.Shell;
 import dev.huck.raft.core.testing.Shell.Guest;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
