@@ -12,6 +12,7 @@ import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** Chooses the options, versions and machine faults of a node that starts. */
@@ -45,28 +46,28 @@ final class NodeSetup {
     }
 
     /**
-     * Changes the versions of a node that restarts. The protocol may be downgraded, except on a node that lacks log
-     * entries: without a leader it has to ask others for them. The machine's commands can't be downgraded once they
-     * were used.
-     *
-     * @param isNeeded whether another node is waiting to join that can only be added by nodes with the newest version
+     * Changes the versions of a node that restarts. The protocol may be downgraded, except while a node lacks log
+     * entries: without a leader it has to ask others for them, which the old protocol can neither do nor answer. The
+     * machine's commands can't be downgraded once they were used.
      */
-    void upgrade(SimHost host, boolean isNeeded) {
+    void upgrade(SimHost host, List<SimHost> all) {
         if (mixed && host.isFormed()) {
             if (versions.chance(0.4)) {
-                host.protocolMax(1 - host.protocolMax());
+                host.protocolMax(all.stream().anyMatch(NodeSetup::lacksEntries) ? 0 : 1 - host.protocolMax());
             }
             if (versions.chance(0.4)) {
                 host.machineMax(2);
             }
-            if (isNeeded
-                    || host.expect() > 0
-                    || host.isDamaged()
-                    || host.disk().names().contains("remnant")) {
+            // A node that is to be readmitted can only be added by nodes with the newest version.
+            if (all.stream().anyMatch(SimHost::isReadmitted) || host.expect() > 0 || lacksEntries(host)) {
                 host.protocolMax(0);
             }
         }
         host.formed();
+    }
+
+    private static boolean lacksEntries(SimHost host) {
+        return host.isDamaged() || host.disk().names().contains("remnant");
     }
 
     Options options(SimHost host, NodeListener listener) {

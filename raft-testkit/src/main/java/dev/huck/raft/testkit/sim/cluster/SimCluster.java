@@ -244,7 +244,7 @@ public final class SimCluster {
             // Nodes must also recover from a crash during recovery.
             process.gate().arm(1 + random.nextInt(40), IoGate.Where.draw(random));
         }
-        setup.upgrade(host, hosts.stream().anyMatch(SimHost::isReadmitted));
+        setup.upgrade(host, hosts);
         if (world.isTraced()) {
             world.trace(host.number(), "starts" + (host.join() == null ? "" : ", told of " + host.join()));
         }
