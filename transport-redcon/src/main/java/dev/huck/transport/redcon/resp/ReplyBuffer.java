@@ -14,15 +14,15 @@ import java.util.function.LongSupplier;
  * because replies consist of many small writes, which are several times cheaper this way, even with the copy at the
  * flush.
  *
- * <p>Used by one thread at a time, with a happens-before relation between them. Never throws: beyond its limit it
- * discards everything and records that.
+ * <p>Used by one thread at a time, with a happens-before relation between them. Never throws. An error takes the place
+ * of a reply for which there is no memory. If too many replies pile up, it discards everything and records that.
  */
 public final class ReplyBuffer implements ReplySink {
     private static final int KEPT = 16 << 10;
 
     /**
-     * Longer strings don't count towards the limit. It is meant for clients that don't read, and a client that does may
-     * ask for such a string.
+     * Longer replies don't count towards the limit. It is meant for clients that don't read, and a client that does may
+     * ask for such a reply.
      */
     static final int LONG = 1 << 20;
 
@@ -43,8 +43,17 @@ public final class ReplyBuffer implements ReplySink {
     private byte[] bytes = NOTHING;
     private int length;
 
-    /** Of these, bytes of long strings. */
+    /** Of these, bytes of long replies before the current one. */
     private long longBytes;
+
+    /** Where the current reply begins. */
+    private int start;
+    /** Elements missing until it is complete. */
+    private long owed;
+    /** Whether it is a message, in whose place no error can stand. */
+    private boolean isPush;
+    /** Whether it is being discarded, as there is no memory for it. */
+    private boolean isDropped;
 
     private boolean resp3;
     private boolean muted;
@@ -61,8 +70,8 @@ public final class ReplyBuffer implements ReplySink {
     /**
      * Creates an empty buffer.
      *
-     * @param limit maximum bytes between two flushes, without long strings
-     * @param room bytes for which there is memory, including long strings
+     * @param limit maximum bytes between two flushes, without long replies
+     * @param room bytes for which there is memory, including long replies
      */
     public ReplyBuffer(long limit, LongSupplier room) {
         this.limit = Math.min(limit, LARGEST_ARRAY);
@@ -110,6 +119,9 @@ public final class ReplyBuffer implements ReplySink {
         errors.clear();
         length = 0;
         longBytes = 0;
+        start = 0;
+        owed = 0;
+        isDropped = false;
         if (bytes.length > KEPT) {
             bytes = NOTHING;
         }
@@ -122,7 +134,14 @@ public final class ReplyBuffer implements ReplySink {
 
     @Override
     public void rewind(int mark) {
-        length = Math.min(mark, length);
+        truncate(mark);
+        owed = 0;
+        isDropped = false;
+    }
+
+    private void truncate(int to) {
+        length = Math.min(to, length);
+        start = Math.min(start, length);
         longBytes = Math.min(longBytes, length);
         while (!errors.isEmpty() && errors.get(errors.size() - 1).position >= length) {
             errors.remove(errors.size() - 1);
@@ -142,8 +161,7 @@ public final class ReplyBuffer implements ReplySink {
     @Override
     public void error(String message) {
         int position = length;
-        line('-', message);
-        if (length > position) {
+        if (line('-', message)) {
             int space = message.indexOf(' ');
             errors.add(new ErrorAt(position, space > 0 && space <= LONGEST_CODE ? message.substring(0, space) : "ERR"));
         }
@@ -151,21 +169,18 @@ public final class ReplyBuffer implements ReplySink {
 
     @Override
     public void integer(long value) {
-        number(':', value);
+        if (room(Numbers.LONGEST + 3L, 0)) {
+            header(':', value);
+        }
     }
 
     @Override
     public void bulk(byte[] source, int offset, int count) {
-        if (count > LONG && !isMuted() && !overflowed) {
-            long needed = length + (long) count + KEPT;
-            if (needed > LARGEST_ARRAY || needed > room.getAsLong()) {
-                error("NOREPLY done, but this node has no memory for a reply of " + count
-                        + " bytes now: see --memory-budget");
-                return;
-            }
-            longBytes += count;
+        if (count > LONG && !isMuted() && !overflowed && !isDropped && length + (long) count > free()) {
+            error(noMemory(count + " bytes"));
+            return;
         }
-        if (room(count + Numbers.LONGEST + 5L)) {
+        if (room(count + Numbers.LONGEST + 5L, 0)) {
             header('$', count);
             payload(source, offset, count);
         }
@@ -183,26 +198,26 @@ public final class ReplyBuffer implements ReplySink {
 
     @Override
     public void array(int size) {
-        number('*', size);
+        aggregate('*', size);
     }
 
     @Override
     public void map(int size) {
         if (resp3) {
-            number('%', size);
+            aggregate('%', size);
         } else {
-            number('*', 2L * size);
+            aggregate('*', 2L * size);
         }
     }
 
     @Override
     public void set(int size) {
-        number(resp3 ? '~' : '*', size);
+        aggregate(resp3 ? '~' : '*', size);
     }
 
     @Override
     public void pairs(int size) {
-        number('*', resp3 ? size : 2L * size);
+        aggregate('*', resp3 ? size : 2L * size);
     }
 
     @Override
@@ -214,7 +229,7 @@ public final class ReplyBuffer implements ReplySink {
 
     @Override
     public void entries(int size) {
-        number(resp3 ? '%' : '*', size);
+        aggregate(resp3 ? '%' : '*', size);
     }
 
     @Override
@@ -227,7 +242,8 @@ public final class ReplyBuffer implements ReplySink {
     @Override
     public void push(int size) {
         pushed = muted ? size + 1 : 0;
-        number(resp3 ? '>' : '*', size);
+        aggregate(resp3 ? '>' : '*', size);
+        isPush = true;
     }
 
     @Override
@@ -258,7 +274,7 @@ public final class ReplyBuffer implements ReplySink {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
         if (!resp3) {
             bulk(utf8);
-        } else if (room(utf8.length + Numbers.LONGEST + 9L)) {
+        } else if (room(utf8.length + Numbers.LONGEST + 9L, 0)) {
             header('=', utf8.length + 4L);
             bytes[length++] = 't';
             bytes[length++] = 'x';
@@ -269,29 +285,30 @@ public final class ReplyBuffer implements ReplySink {
     }
 
     private void raw(byte[] reply) {
-        if (room(reply.length)) {
+        if (room(reply.length, 0)) {
             System.arraycopy(reply, 0, bytes, length, reply.length);
             length += reply.length;
         }
     }
 
-    private void number(char type, long value) {
-        if (room(Numbers.LONGEST + 3L)) {
-            header(type, value);
+    private void aggregate(char type, long size) {
+        if (room(Numbers.LONGEST + 3L, type == '%' ? 2 * size : size)) {
+            header(type, size);
         }
     }
 
     /** With a line break, the author of the text could forge the next reply. */
-    private void line(char type, String text) {
+    private boolean line(char type, String text) {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-        if (!room(utf8.length + 3L)) {
-            return;
+        if (!room(utf8.length + 3L, 0)) {
+            return false;
         }
         bytes[length++] = (byte) type;
         for (byte b : utf8) {
             bytes[length++] = b == '\r' || b == '\n' ? (byte) ' ' : b;
         }
         lineEnd();
+        return true;
     }
 
     private void header(char type, long value) {
@@ -315,28 +332,82 @@ public final class ReplyBuffer implements ReplySink {
         return muted && pushed == 0;
     }
 
-    /** Called once for each part of a reply. */
-    private boolean room(long more) {
-        long needed = length + more;
-        if (isMuted()) {
+    /**
+     * Called once for each part of a reply.
+     *
+     * @param more bytes of the part, at most
+     * @param elements how many it announces
+     * @return whether to write it
+     */
+    private boolean room(long more, long elements) {
+        if (isMuted() || overflowed) {
             return false;
         }
         if (pushed > 0) {
             pushed--;
         }
-        return (needed <= bytes.length && !overflowed) || grow(needed);
-    }
-
-    private boolean grow(long needed) {
-        if (overflowed || needed - longBytes > limit || needed > LARGEST_ARRAY) {
-            overflowed = true;
-            bytes = NOTHING;
-            length = 0;
+        if (owed == 0) {
+            beginReply();
+        }
+        owed += elements - 1;
+        long needed = length + more;
+        if (!isDropped && !overflowed && needed > bytes.length) {
+            grow(needed);
+        }
+        if (isDropped && owed == 0) {
+            isDropped = false;
+            error(noMemory("more than " + Math.max(LONG, free()) + " bytes"));
             return false;
         }
-        long doubled = Math.min(limit, Math.max(256, 2L * bytes.length));
-        bytes = Arrays.copyOf(bytes, (int) Math.max(needed, doubled));
-        return true;
+        return !isDropped && !overflowed;
+    }
+
+    private void beginReply() {
+        if (length - start > LONG) {
+            longBytes += length - start;
+        }
+        start = length;
+        owed = 1;
+        isPush = false;
+        if (length - longBytes > limit) {
+            overflow();
+        }
+    }
+
+    private void grow(long needed) {
+        if (needed - start <= LONG || isPush) {
+            resize(needed, LARGEST_ARRAY);
+        } else if (needed <= free() + KEPT / 2) { // A long string that just fits may be followed by short parts.
+            resize(needed, free() + KEPT / 2);
+        } else {
+            truncate(start);
+            bytes = Arrays.copyOf(bytes, length);
+            isDropped = true;
+        }
+    }
+
+    private void resize(long needed, long most) {
+        if (needed > LARGEST_ARRAY) {
+            overflow();
+            return;
+        }
+        long roomy = bytes.length < LONG ? Math.max(256, 2L * bytes.length) : bytes.length + bytes.length / 2L;
+        bytes = Arrays.copyOf(bytes, (int) Math.max(needed, Math.min(roomy, most)));
+    }
+
+    /** How many bytes there is memory for. Some is left for the replies that follow a long one. */
+    private long free() {
+        return Math.min(room.getAsLong(), LARGEST_ARRAY) - KEPT;
+    }
+
+    private static String noMemory(String size) {
+        return "NOREPLY done, but this node has no memory for a reply of " + size + " now: see --memory-budget";
+    }
+
+    private void overflow() {
+        overflowed = true;
+        bytes = NOTHING;
+        length = 0;
     }
 
     private static byte[] ascii(String text) {

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.transport.redcon.FakeEngine;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReplyBufferTest {
@@ -159,6 +161,47 @@ class ReplyBufferTest {
                 lines("*2|-NOREPLY done, but this node has no memory for a reply of 3145728 bytes now:"
                         + " see --memory-budget|+OK|"),
                 written());
+    }
+
+    @Test
+    void aLongReplyOfManyElementsIsWrittenIfThereIsMemoryAndElseIsOneError() {
+        for (boolean resp3 : new boolean[] {false, true}) {
+            buffer.resp3(resp3);
+            room = 8 << 20;
+            many(3_000);
+            buffer.ok();
+            assertTrue(written().endsWith("+OK\r\n"));
+            assertFalse(buffer.overflowed());
+
+            room = 2 << 20;
+            buffer.integer(1);
+            many(3_000);
+            buffer.integer(2);
+            List<String> errors = new ArrayList<>();
+            buffer.errors(errors::add);
+            assertEquals(List.of("NOREPLY"), errors);
+            assertEquals(
+                    lines(":1|-NOREPLY done, but this node has no memory for a reply of more than 2080768 bytes now:"
+                            + " see --memory-budget|:2|"),
+                    written());
+        }
+    }
+
+    private void many(int count) {
+        buffer.map(count);
+        for (int i = 0; i < count; i++) {
+            buffer.bulk(new byte[1_000]);
+            buffer.array(3);
+            buffer.pairs(1);
+            buffer.pair();
+            buffer.decimal(1.5);
+            buffer.bool(true);
+            buffer.entries(1);
+            buffer.entry();
+            buffer.nilArray();
+            buffer.verbatim("text");
+            buffer.error("ERR inside");
+        }
     }
 
     @Test
