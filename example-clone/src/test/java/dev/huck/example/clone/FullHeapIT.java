@@ -7,6 +7,7 @@ import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,6 +111,39 @@ class FullHeapIT {
             node.kill();
             node.start();
             ClusterProcesses.await("the same keys", () -> keys.equals(node.ask("DBSIZE")) ? node : null);
+        }
+    }
+
+    @Test
+    void hugeForwardedRepliesAreErrorsAndEndNoNodeOrConnection(@TempDir Path folder) throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.steady(folder)) {
+            cluster.jvm(SMALL);
+            NodeProcess leader = cluster.grow(3).awaitLeader();
+            NodeProcess follower = cluster.others(leader).get(0);
+            assertEquals("OK", follower.insist("SET", "value", VALUE));
+            // From a tenth of the heap to twice its size, as a reply is copied several times on its way.
+            for (int count : new int[] {30, 50, 75, 150, 600}) {
+                List<Object[]> transaction = new ArrayList<>();
+                transaction.add(new Object[] {"MULTI"});
+                transaction.add(new Object[] {"INCR", "done"});
+                transaction.addAll(Collections.nCopies(count, new Object[] {"GET", "value"}));
+                transaction.add(new Object[] {"EXEC"});
+                try (Wire wire = new Wire("127.0.0.1", follower.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
+                    Object reply = wire.pipeline(transaction).get(count + 2);
+                    assertTrue(
+                            count == 30
+                                    ? reply instanceof List<?> all && all.size() == count + 1
+                                    : reply instanceof Wire.Failure error
+                                            && error.message().startsWith("NOREPLY done, but"),
+                            () -> count + ": " + (reply instanceof Wire.Failure ? reply : "no error"));
+                }
+            }
+            List<Object> read = new ArrayList<>(List.of("MGET"));
+            read.addAll(Collections.nCopies(50, "value"));
+            assertTrue(follower.ask(read.toArray()) instanceof Wire.Failure error
+                    && error.message().contains("MB that the leader passes to another node"));
+            assertEquals("5", follower.ask("GET", "done"));
+            assertEquals(3, cluster.alive().size());
         }
     }
 

@@ -42,8 +42,8 @@ public interface Environment extends AutoCloseable {
     }
 
     /**
-     * Reduces a configured memory limit to what is available. Called once for each use when a node opens: commands in
-     * progress, proposals in the core, partially received commands, and replies being sent.
+     * Reduces a configured memory limit to what is available. Called for each use: commands in progress, proposals in
+     * the core, partially received commands, and replies being sent to a client or to a follower.
      *
      * @param wanted the configured limit in bytes
      * @return the limit in bytes, at most {@code wanted}

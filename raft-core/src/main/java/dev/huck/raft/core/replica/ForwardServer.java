@@ -35,6 +35,12 @@ final class ForwardServer {
     /** Number of idle clients that a link keeps. */
     private static final int MOST_IDLE = 64;
 
+    /** The longest value and some more. With it, a frame is still shorter than what every transport carries. */
+    private static final long MOST_REPLY_BYTES = 544 << 20;
+
+    /** A reply of this length is passed on however long those before it were. */
+    private static final long SHORT_REPLY_BYTES = 64 << 10;
+
     /** The position is the code on the wire, so the order must not change. */
     static final List<Consistency> LEVELS = List.of(Consistency.LOW, Consistency.MEDIUM, Consistency.HIGH);
 
@@ -95,6 +101,8 @@ final class ForwardServer {
             this.link = link;
             this.number = number;
             this.replies = new ReplyBytes(link.marksFailures);
+            // The follower holds the reply twice while it decodes it, and can't refuse it.
+            replies.limit(environment.memoryBudget(MOST_REPLY_BYTES), SHORT_REPLY_BYTES);
             this.client = clients.open(this, link.term);
         }
 

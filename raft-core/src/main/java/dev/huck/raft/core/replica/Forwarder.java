@@ -49,7 +49,8 @@ final class Forwarder {
     /** How long a former leader may take to answer, in heartbeats. */
     private static final int LAST_ANSWERS = 2;
 
-    private static final byte[] CHANGED = refusal();
+    /** How another node says that it did not execute a command because it no longer led. */
+    private static final byte[] CHANGED = ReplyBytes.encoded(Requests.CHANGED);
 
     private final Environment environment;
     private final Stage stage;
@@ -497,12 +498,5 @@ final class Forwarder {
             left.forEach(Request::willReturn);
             unanswered.accept(left, term);
         }
-    }
-
-    /** How another node says that it did not execute a command because it no longer led. */
-    private static byte[] refusal() {
-        ReplyBytes reply = new ReplyBytes();
-        reply.error(Requests.CHANGED);
-        return reply.take().get(0);
     }
 }

@@ -19,7 +19,7 @@ final class KeptAnswers {
     static final long MOST_BYTES = 1 << 20;
 
     private static final byte[] WAITS = {};
-    private static final byte[] LOST = lost();
+    private static final byte[] LOST = ReplyBytes.encoded(Requests.UNKNOWN);
 
     private final Map<Long, Kept> all = new HashMap<>();
     private long bytes;
@@ -28,12 +28,6 @@ final class KeptAnswers {
         boolean waits() {
             return answer.reply().length == 0;
         }
-    }
-
-    private static byte[] lost() {
-        ReplyBytes reply = new ReplyBytes();
-        reply.error(Requests.UNKNOWN);
-        return reply.take().get(0);
     }
 
     /**

@@ -15,12 +15,16 @@ public final class HeldReplies<W> {
     /** How long a client waits for this node, in nanoseconds. */
     private static final long PATIENCE = 1_000_000_000L;
 
+    /** Beyond this, the oldest are passed on early, so that long replies do not pile up. */
+    private static final long MOST_BYTES = 8 << 20;
+
     /** What the leader has replied, and the entry that this reflects. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     public record Held<W>(W write, long index, byte[] reply, long until) {}
 
     private final Deque<Held<W>> held = new ArrayDeque<>();
     private final Predicate<W> isAnswered;
+    private long bytes;
 
     public HeldReplies(Predicate<W> isAnswered) {
         this.isAnswered = isAnswered;
@@ -28,6 +32,7 @@ public final class HeldReplies<W> {
 
     public void hold(W write, long index, byte[] reply, long now) {
         held.add(new Held<>(write, index, reply, now + PATIENCE));
+        bytes += reply.length;
     }
 
     /** Whether a reply is held for an entry after this one. */
@@ -47,9 +52,13 @@ public final class HeldReplies<W> {
     public void release(long applied, long now, Consumer<Held<W>> action) {
         while (!held.isEmpty()) {
             Held<W> first = held.getFirst();
-            if (!isAnswered.test(first.write) && first.index > applied && now - first.until < 0) {
+            if (!isAnswered.test(first.write)
+                    && first.index > applied
+                    && now - first.until < 0
+                    && bytes <= MOST_BYTES) {
                 return;
             }
+            bytes -= first.reply.length;
             action.accept(held.removeFirst());
         }
     }

@@ -8,6 +8,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes replies as bytes, to send them from the leader to the node that the client is connected to, and to keep them
@@ -34,14 +36,29 @@ public final class ReplyBytes implements ReplySink {
     private static final int ENTRY = 17;
     private static final int FAILURE = 18;
 
+    /** What a call is counted as beside its bytes, as the node that replays it keeps an object for each. */
+    private static final int EACH_CALL = 64;
+
+    private static final byte[] NOTHING = {};
+
     private final boolean marksFailures;
+    private final List<byte[]> complete = new ArrayList<>();
+    private int completeBytes;
 
-    private byte[] bytes = new byte[64];
+    /** The reply that is being written. */
+    private byte[] bytes = NOTHING;
+
     private int length;
-    /** For each call, where it starts and how many elements it announces. */
-    private final List<Integer> starts = new ArrayList<>();
+    private long calls;
+    /** Elements missing until it is complete. */
+    private long owed = 1;
 
-    private final List<Integer> elements = new ArrayList<>();
+    /** The error that will take its place; null while it fits. */
+    private @Nullable String instead;
+
+    private boolean isLastReplaced;
+    private long most = Integer.MAX_VALUE;
+    private long always = Integer.MAX_VALUE;
 
     /** For replies that are stored, or read by older nodes: a machine's errors are written like the node's own. */
     public ReplyBytes() {
@@ -57,24 +74,27 @@ public final class ReplyBytes implements ReplySink {
         this.marksFailures = marksFailures;
     }
 
+    /**
+     * Lets an error take the place of a reply that is beyond a limit, or does not fit into the heap. Its writer notices
+     * nothing, so what a command does never depends on the limit.
+     *
+     * @param mostBytes for all replies until they are taken
+     * @param alwaysBytes a reply of at most this length is never replaced
+     */
+    public void limit(long mostBytes, long alwaysBytes) {
+        most = Math.min(mostBytes, Integer.MAX_VALUE - (1 << 24));
+        always = alwaysBytes;
+    }
+
+    /** Whether an error took the place of the last complete reply. */
+    public boolean isLastReplaced() {
+        return isLastReplaced;
+    }
+
     /** Returns the complete replies written since the last call. */
     public List<byte[]> take() {
-        List<byte[]> replies = new ArrayList<>();
-        int from = 0;
-        long owed = 1;
-        for (int i = 0; i < starts.size(); i++) {
-            owed += elements.get(i) - 1;
-            if (owed == 0) {
-                int to = i + 1 < starts.size() ? starts.get(i + 1) : length;
-                replies.add(Arrays.copyOfRange(bytes, from, to));
-                from = to;
-                owed = 1;
-            }
-        }
-        starts.clear();
-        elements.clear();
-        length = 0;
-        bytes = new byte[64];
+        List<byte[]> replies = List.copyOf(complete);
+        rewind(0);
         return replies;
     }
 
@@ -134,21 +154,75 @@ public final class ReplyBytes implements ReplySink {
         return new String(text, StandardCharsets.UTF_8);
     }
 
-    private ByteBuffer call(int type, int more, int owes) {
-        int needed = length + 1 + more;
-        if (needed > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(needed, 2 * bytes.length));
+    /**
+     * Adds a call to the reply.
+     *
+     * @param size bytes of its arguments
+     * @param owes how many elements it announces
+     */
+    private void call(int type, long size, int owes, Consumer<ByteBuffer> arguments) {
+        long needed = length + 1 + size;
+        calls++;
+        if (instead == null && needed > always && completeBytes + needed + EACH_CALL * calls > most) {
+            giveUp(beyondLimit());
         }
-        ByteBuffer out = ByteBuffer.wrap(bytes, length, 1 + more).put((byte) type);
-        starts.add(length);
-        elements.add(owes);
-        length = needed;
-        return out;
+        if (instead == null && needed > bytes.length) {
+            resize(Math.max(needed, Math.min(2L * bytes.length, Math.max(most, always))), needed);
+        }
+        if (instead == null) {
+            arguments.accept(ByteBuffer.wrap(bytes).position(length).put((byte) type));
+            length = (int) needed;
+        }
+        owed += owes - 1;
+        if (owed == 0) {
+            endReply();
+        }
+    }
+
+    private String beyondLimit() {
+        return "NOREPLY done, but the reply is longer than the " + (most >> 20)
+                + " MB that the leader passes to another node at once: ask for less, send the command to the leader,"
+                + " or start all nodes with a larger heap (-Xmx)";
+    }
+
+    private void resize(long capacity, long needed) {
+        try {
+            bytes = Arrays.copyOf(bytes, Math.toIntExact(capacity));
+        } catch (OutOfMemoryError e) {
+            if (needed <= always) {
+                throw e;
+            }
+            giveUp(ReplyGuard.TOO_LONG);
+        }
+    }
+
+    private void giveUp(String error) {
+        instead = error;
+        bytes = NOTHING;
+        length = 0;
+    }
+
+    private void endReply() {
+        if (instead == null && length < bytes.length) {
+            resize(length, length);
+        }
+        byte[] reply = instead == null ? bytes : encoded(instead);
+        isLastReplaced = instead != null;
+        complete.add(reply);
+        completeBytes += reply.length;
+        rewind(completeBytes);
+    }
+
+    /** Encodes an error of the node. */
+    public static byte[] encoded(String error) {
+        ReplyBytes reply = new ReplyBytes();
+        reply.error(error);
+        return reply.take().get(0);
     }
 
     private void text(int type, String text) {
         byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
-        call(type, 4 + encoded.length, 0).putInt(encoded.length).put(encoded);
+        call(type, 4L + encoded.length, 0, to -> to.putInt(encoded.length).put(encoded));
     }
 
     @Override
@@ -168,64 +242,64 @@ public final class ReplyBytes implements ReplySink {
 
     @Override
     public void integer(long value) {
-        call(INTEGER, 8, 0).putLong(value);
+        call(INTEGER, 8, 0, to -> to.putLong(value));
     }
 
     @Override
     public void bulk(byte[] from, int offset, int size) {
         Objects.checkFromIndexSize(offset, size, from.length);
-        call(BULK, 4 + size, 0).putInt(size).put(from, offset, size);
+        call(BULK, 4L + size, 0, to -> to.putInt(size).put(from, offset, size));
     }
 
     @Override
     public void nil() {
-        call(NIL, 0, 0);
+        call(NIL, 0, 0, to -> {});
     }
 
     @Override
     public void nilArray() {
-        call(NIL_ARRAY, 0, 0);
+        call(NIL_ARRAY, 0, 0, to -> {});
     }
 
     @Override
     public void array(int size) {
-        call(ARRAY, 4, size).putInt(size);
+        call(ARRAY, 4, size, to -> to.putInt(size));
     }
 
     @Override
     public void map(int size) {
-        call(MAP, 4, Math.multiplyExact(2, size)).putInt(size);
+        call(MAP, 4, Math.multiplyExact(2, size), to -> to.putInt(size));
     }
 
     @Override
     public void set(int size) {
-        call(SET, 4, size).putInt(size);
+        call(SET, 4, size, to -> to.putInt(size));
     }
 
     @Override
     public void pairs(int size) {
-        call(PAIRS, 4, Math.multiplyExact(2, size)).putInt(size);
+        call(PAIRS, 4, Math.multiplyExact(2, size), to -> to.putInt(size));
     }
 
     /** It owes one element, as it is none itself. */
     @Override
     public void pair() {
-        call(PAIR, 0, 1);
+        call(PAIR, 0, 1, to -> {});
     }
 
     @Override
     public void entries(int size) {
-        call(ENTRIES, 4, size).putInt(size);
+        call(ENTRIES, 4, size, to -> to.putInt(size));
     }
 
     @Override
     public void entry() {
-        call(ENTRY, 0, 2);
+        call(ENTRY, 0, 2, to -> {});
     }
 
     @Override
     public void decimal(double value) {
-        call(DECIMAL, 8, 0).putDouble(value);
+        call(DECIMAL, 8, 0, to -> to.putDouble(value));
     }
 
     @Override
@@ -235,7 +309,7 @@ public final class ReplyBytes implements ReplySink {
 
     @Override
     public void bool(boolean value) {
-        call(BOOL, 1, 0).put((byte) (value ? 1 : 0));
+        call(BOOL, 1, 0, to -> to.put((byte) (value ? 1 : 0)));
     }
 
     @Override
@@ -245,16 +319,18 @@ public final class ReplyBytes implements ReplySink {
 
     @Override
     public int mark() {
-        return length;
+        return completeBytes;
     }
 
     @Override
     public void rewind(int mark) {
-        // A call that ran out of memory may have got into the first list only.
-        while (!starts.isEmpty() && starts.get(starts.size() - 1) >= mark) {
-            starts.remove(starts.size() - 1);
+        while (completeBytes > mark) {
+            completeBytes -= complete.remove(complete.size() - 1).length;
         }
-        elements.subList(starts.size(), elements.size()).clear();
-        length = Math.min(length, mark);
+        bytes = NOTHING;
+        length = 0;
+        calls = 0;
+        owed = 1;
+        instead = null;
     }
 }

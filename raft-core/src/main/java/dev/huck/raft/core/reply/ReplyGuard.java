@@ -30,7 +30,8 @@ public final class ReplyGuard implements Reply {
     private static final int PAIRS = 14;
     private static final int ENTRIES = 16;
 
-    private static final String TOO_LONG =
+    /** Takes the place of a reply for which the heap has no room. */
+    public static final String TOO_LONG =
             "NOREPLY done, but the reply does not fit into the heap: ask for less at once, or start all nodes with a larger heap (-Xmx)";
 
     private static final long OK_HASH = Hashing.mix(Hashing.mix(0, SIMPLE), "OK");

@@ -12,6 +12,7 @@ import dev.huck.raft.core.machine.MachineState;
 import dev.huck.raft.core.reply.HeldReplies;
 import dev.huck.raft.core.reply.RecordedReply;
 import dev.huck.raft.core.reply.ReplyBytes;
+import dev.huck.raft.core.reply.ReplyGuard;
 import dev.huck.raft.core.service.Operation.Kind;
 import dev.huck.raft.core.service.Operation.State;
 import dev.huck.raft.core.session.CommandId;
@@ -195,6 +196,9 @@ public final class Answers {
                         "UNKNOWN the leader's reply can't be decoded: check whether the command was applied before"
                                 + " retrying");
                 return;
+            } catch (OutOfMemoryError e) {
+                recorded.rewind(0);
+                recorded.error(ReplyGuard.TOO_LONG);
             }
             operation.index = index;
             operation.recorded = recorded;

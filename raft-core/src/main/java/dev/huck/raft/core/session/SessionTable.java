@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The sessions of all clients, with the replies that clients may still ask for again (Raft §8, dissertation §6.3). Part
@@ -137,16 +138,16 @@ public final class SessionTable {
      * Keeps the reply of a command that has run.
      *
      * @param tag of the command that {@link #admit} just let run
-     * @param reply not empty
+     * @param reply not empty; null for one that is known to be too long to be kept
      * @param bounds in force at this command
      */
-    public void ran(SessionTag tag, byte[] reply, SessionBounds bounds) {
+    public void ran(SessionTag tag, byte @Nullable [] reply, SessionBounds bounds) {
         ClientState session = sessions.get(tag.session());
         if (session == null) {
             throw new AssertionError("session " + tag.session() + " disappeared while its command ran");
         }
         long before = session.cost();
-        session.ran(reply.length > bounds.replyBytes() ? ClientState.NOT_KEPT : reply);
+        session.ran(reply == null || reply.length > bounds.replyBytes() ? ClientState.NOT_KEPT : reply);
         bytes += session.cost() - before;
         evict(bounds);
     }

@@ -1,12 +1,17 @@
 package dev.huck.raft.core.reply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Result;
+import java.lang.management.ManagementFactory;
 import java.util.List;
+import javax.management.JMException;
+import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
 
 /** Replies on their way through another node. */
@@ -102,5 +107,59 @@ final class ReplyBytesTest {
     void nonsenseIsNoReply() {
         assertThrows(RuntimeException.class, () -> results(new byte[] {99}));
         assertThrows(RuntimeException.class, () -> results(new byte[] {4, 0, 0, 1, 0, 7}));
+    }
+
+    @Test
+    void anErrorTakesThePlaceOfTheReplyThatPassesTheLimit() {
+        bytes.limit(1 << 20, 100);
+        byte[] value = new byte[400_000];
+        bytes.bulk(value);
+        assertFalse(bytes.isLastReplaced());
+        bytes.array(3);
+        bytes.bulk(value);
+        bytes.bulk(value);
+        everything(bytes);
+        assertTrue(bytes.isLastReplaced());
+        bytes.bulk(value);
+        List<byte[]> taken = bytes.take();
+        assertEquals(List.of(false, true, false), refusals(taken));
+        assertTrue(results(taken.get(1)).toString().contains("1 MB"));
+        bytes.bulk(new byte[1_000_000]);
+        assertEquals(List.of(false), refusals(bytes.take()));
+    }
+
+    @Test
+    void manySmallElementsCountButAShortReplyAlwaysFits() {
+        bytes.limit(1_000, 105);
+        for (int size : new int[] {100, 101}) {
+            bytes.array(size);
+            for (int i = 0; i < size; i++) {
+                bytes.nil();
+            }
+        }
+        assertEquals(List.of(false, true), refusals(bytes.take()));
+    }
+
+    private static List<Boolean> refusals(List<byte[]> replies) {
+        return replies.stream()
+                .map(reply -> ReplyBytes.isError(reply, "NOREPLY"))
+                .toList();
+    }
+
+    @Test
+    void aReplyThatAlwaysFitsIsNotCopiedForEachElement() throws JMException {
+        long before = allocated();
+        bytes.limit(0, 256 << 10);
+        bytes.array(20_000);
+        for (int i = 0; i < 20_000; i++) {
+            bytes.integer(i);
+        }
+        assertEquals(List.of(false), refusals(bytes.take()));
+        assertTrue(allocated() - before < 50 << 20);
+    }
+
+    private static long allocated() throws JMException {
+        return (long) ManagementFactory.getPlatformMBeanServer()
+                .getAttribute(new ObjectName("java.lang:type=Threading"), "CurrentThreadAllocatedBytes");
     }
 }

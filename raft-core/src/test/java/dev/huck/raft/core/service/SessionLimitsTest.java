@@ -12,6 +12,9 @@ import dev.huck.raft.core.host.Flow;
 import dev.huck.raft.core.testing.Shell;
 import dev.huck.raft.core.testing.Shell.Guest;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -67,6 +70,25 @@ final class SessionLimitsTest {
         assertFalse(client.connection.reading);
         commit(4);
         assertTrue(client.connection.reading);
+    }
+
+    @Test
+    void aReplyTooLongToKeepIsSentOnceWhicheverNodeHasTheClient() throws IOException {
+        Shell other = new Shell();
+        for (String command : List.of("RAFT SESSION OPEN", "RAFT SESSION DO 1000 1 1 swap")) {
+            client.send(command);
+            other.machines.apply(List.of(shell.commitAll()), Collections.singletonList(null));
+        }
+        assertTrue(client.received().length() > 1 << 20);
+        client.send("RAFT SESSION DO 1000 1 1 swap");
+        shell.commitAll();
+        assertTrue(client.received().startsWith("-NOREPLY number 1"));
+        other.stage.run();
+        List<Object> here = new ArrayList<>();
+        List<Object> there = new ArrayList<>();
+        shell.machines.sessionFigures((name, figure) -> here.add(figure));
+        other.machines.sessionFigures((name, figure) -> there.add(figure));
+        assertEquals(here, there);
     }
 
     @Test
