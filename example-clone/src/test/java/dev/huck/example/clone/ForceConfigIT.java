@@ -5,23 +5,27 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two of three nodes are lost for ever, and the third becomes a cluster of its own by {@code bin/huck-log}. */
+/** Three nodes can't go on, and one of them becomes a cluster of its own by {@code bin/huck-log}. */
 @Tag("long")
 class ForceConfigIT {
     private static final Path PROGRAM = Path.of(System.getProperty("huck.home", ".."), "bin", "huck-log")
             .toAbsolutePath()
             .normalize();
+    private static final Pattern ADVICE = Pattern.compile("huck-log force-config --before (\\S+) DIR");
     private static final int KEYS = 3_000;
 
     @TempDir
@@ -97,6 +101,40 @@ class ForceConfigIT {
             NodeProcess next = cluster.awaitLeader();
             Checks.holds(next, "before:", KEYS);
             Checks.holds(next, "after:", KEYS);
+        }
+    }
+
+    @Test
+    void aScriptThatHoldsUpEveryNodeIsDroppedAndNothingAcknowledgedIsLost() throws Exception {
+        // Lua hashes only some bytes of a long string, so these all collide, and each step takes longer than the last.
+        String script = "redis.call('SET', 'half', 'done') local all, rest = {}, ('x'):rep(121)"
+                + " for i = 1, 1e6 do all[i] = (1e6 + i) .. rest end";
+        try (ClusterProcesses cluster = ClusterProcesses.steady(folder).grow(3)) {
+            NodeProcess leader = cluster.awaitLeader();
+            NodeProcess survivor = cluster.others(leader).get(0);
+            Checks.fill(leader, "before:", KEYS);
+            ClusterProcesses.await("a script", () -> leader.ask("EVAL", "return 1", 0) instanceof Long ? leader : null);
+            try (Socket client = new Socket(leader.host(), leader.port())) {
+                String commands = "SET earlier 1\r\nEVAL \"" + script + "\" 0\r\nSET later 1\r\n";
+                client.getOutputStream().write(commands.getBytes(StandardCharsets.UTF_8));
+                ClusterProcesses.await(
+                        "advice", () -> ADVICE.matcher(survivor.complained()).find() ? survivor : null);
+            }
+            Matcher advice = ADVICE.matcher(survivor.complained());
+            assertTrue(advice.find());
+            for (NodeProcess node : cluster.nodes()) {
+                node.kill();
+            }
+
+            run(0, "force\n", "force-config", "--before", advice.group(1), survivor.data());
+            run(0, "", "verify", survivor.data());
+            survivor.start();
+            cluster.awaitVoters(1);
+            NodeProcess joined = cluster.add();
+            cluster.awaitVoters(2);
+            Checks.holds(survivor, "before:", KEYS);
+            assertEquals(1L, joined.insist("DEL", "earlier"));
+            assertEquals(0L, joined.insist("EXISTS", "half", "later"));
         }
     }
 }

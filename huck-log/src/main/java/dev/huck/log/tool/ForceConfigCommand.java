@@ -2,7 +2,13 @@ package dev.huck.log.tool;
 
 import dev.huck.raft.api.DirectoryChange;
 import dev.huck.raft.api.NodeDirectory;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code huck-log force-config}. */
 @Command(
@@ -14,12 +20,39 @@ import picocli.CommandLine.Command;
         },
         mixinStandardHelpOptions = true)
 final class ForceConfigCommand extends ChangeCommand {
+    private static final Pattern PLACE = Pattern.compile("(\\d{1,18})(?::(\\d{1,9}))?");
+
+    @Option(
+            names = "--before",
+            paramLabel = "INDEX[:N]",
+            converter = Place.Converter.class,
+            description = "drop a command that holds up every node, and all after it: those of entry INDEX but its"
+                    + " first N (default: 0), and all later entries")
+    private @Nullable Place before;
+
+    /** A command in the log. */
+    private record Place(long index, int ordinal) {
+        static final class Converter implements ITypeConverter<Place> {
+            @Override
+            public Place convert(String text) {
+                Matcher parts = PLACE.matcher(text);
+                if (!parts.matches()) {
+                    throw new TypeConversionException("expected a place in the log, such as 129 or 129:3");
+                }
+                return new Place(
+                        Long.parseLong(parts.group(1)), parts.group(2) == null ? 0 : Integer.parseInt(parts.group(2)));
+            }
+        }
+    }
+
     ForceConfigCommand() {
         super("force", "There is nothing to do.");
     }
 
     @Override
     DirectoryChange prepare(NodeDirectory directory) {
-        return directory.forceConfiguration();
+        return before == null
+                ? directory.forceConfiguration()
+                : directory.forceConfigurationBefore(before.index(), before.ordinal());
     }
 }

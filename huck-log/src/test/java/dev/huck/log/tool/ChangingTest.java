@@ -183,6 +183,40 @@ class ChangingTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"segment", "lmdb", "chronicle"})
+    void aCommandIsDroppedWithAllAfterIt(String backend) throws Exception {
+        Directories.run(data(), backend, node -> {
+            Directories.add(node, "one");
+            Directories.snapshot(node);
+            Directories.add(node, "two", "endless", "three");
+        });
+        String index = Run.of("dump", data())
+                .out()
+                .lines()
+                .filter(line -> line.endsWith("endless"))
+                .findFirst()
+                .orElseThrow()
+                .split(" ")[0];
+        Map<String, String> before = Directories.state(data());
+        Map.of("1", "is past entry 1", "999", "log ends with", index + ":1", "has 1 commands", "soon", "such as 129")
+                .forEach((place, why) -> {
+                    Run refused = Run.of("force-config", "--yes", "--before", place, data());
+                    assertEquals(2, refused.code());
+                    assertTrue(refused.err().contains(why), refused.err());
+                });
+        assertEquals(before, Directories.state(data()));
+
+        Run forced = Run.of("force-config", "--yes", "--before", index, data());
+        assertEquals(0, forced.code(), forced.err());
+        assertTrue(Files.isDirectory(data().resolve("log.bad")));
+        assertEquals(0, Run.of("verify", data()).code());
+        Directories.run(Directories.options(data(), backend).build(), node -> {
+            Directories.add(node, "four");
+            assertTrue(all(node).matches("(one )+(two )+four( four)*"), all(node));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"segment", "lmdb", "chronicle"})
     void theLastCopyGoesOnWithWhatIsWholeBeforeItsDamage(String backend) throws Exception {
         Directories.run(data(), backend, node -> {
             Directories.add(node, "one");

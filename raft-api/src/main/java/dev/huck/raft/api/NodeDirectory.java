@@ -77,6 +77,19 @@ public interface NodeDirectory extends AutoCloseable {
      */
     DirectoryChange forceConfiguration();
 
+    /**
+     * Plans the same as {@link #forceConfiguration()}, but drops a command and everything after it. For a command that
+     * never ends, or ends the process: it does so on every node, and again after each restart.
+     *
+     * @param index the command's entry
+     * @param ordinal how many commands of that entry come before it, and stay
+     * @return the change, not yet carried out
+     * @throws HuckException.StartFailed if the log has no such command, or a snapshot covers it
+     */
+    default DirectoryChange forceConfigurationBefore(long index, int ordinal) {
+        throw new HuckException.StartFailed("ERR commands can only be dropped from the log of Huck's own engine", null);
+    }
+
     /** Closes the directory, so that the node can be started. Idempotent. */
     @Override
     void close();

@@ -117,6 +117,14 @@ public interface ReplicatedMachine {
     /** @return the last applied index */
     long appliedIndex();
 
+    /**
+     * Logs a command that does not end, with advice that holds for Huck's own engine. Call it about once a second, always
+     * from the same stage.
+     *
+     * @param now the monotonic time
+     */
+    void watch(long now);
+
     /** @return the error for clients while the machine is being rebuilt; else null */
     @Nullable
     String suspect();

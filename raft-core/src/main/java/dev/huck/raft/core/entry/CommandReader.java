@@ -20,6 +20,9 @@ public final class CommandReader {
 
     private ByteBuffer in;
     private final int count;
+    /** Where the first command begins. */
+    private int start;
+
     private int left;
     private byte meaning;
     private @Nullable Origin origin;
@@ -29,6 +32,7 @@ public final class CommandReader {
     CommandReader(ByteBuffer in) {
         this.in = in;
         this.count = in.getInt();
+        this.start = in.position();
         this.left = count;
     }
 
@@ -47,6 +51,7 @@ public final class CommandReader {
             meaning = in.get();
             if (meaning == COMPRESSED) {
                 in = Compression.expand(in);
+                start = 0;
                 meaning = in.get();
             }
             origin = meaning == FORWARDED ? Origin.decode(in) : null;
@@ -62,6 +67,11 @@ public final class CommandReader {
         }
         command = Command.decode(in);
         return true;
+    }
+
+    /** @return the bytes of the commands up to the current one, not compressed */
+    ByteBuffer passed() {
+        return in.slice(start, in.position() - start);
     }
 
     /** @return the number of commands */

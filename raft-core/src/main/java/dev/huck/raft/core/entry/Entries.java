@@ -163,6 +163,29 @@ public final class Entries {
     }
 
     /**
+     * Replaces the last commands of an entry. Their number stays, as commands that the first ones wake are counted from it.
+     *
+     * @param payload of type {@link #COMMANDS}
+     * @param kept how many commands stay
+     * @param instead a command of the engine's
+     * @return another payload
+     */
+    public static byte[] cutShort(byte[] payload, int kept, Command instead) {
+        CommandReader commands = reader(payload);
+        for (int i = 0; i < kept; i++) {
+            commands.next();
+        }
+        ByteBuffer first = commands.passed();
+        int replaced = commands.count() - kept;
+        ByteBuffer out = ByteBuffer.allocate(HEADER + 4 + first.remaining() + replaced * (1 + instead.encodedLength()));
+        out.put(payload, 0, HEADER + 4).put(first);
+        for (int i = 0; i < replaced; i++) {
+            instead.encode(out.put(CommandReader.ENGINE));
+        }
+        return out.array();
+    }
+
+    /**
      * Compresses the commands of an entry.
      *
      * @param payload of type {@link #COMMANDS}

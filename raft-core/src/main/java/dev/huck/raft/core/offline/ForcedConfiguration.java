@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the only survivor of a cluster that has lost its majority for good into a new cluster of one node, with all
@@ -51,15 +52,17 @@ final class ForcedConfiguration implements DirectoryChange {
     private final NodeRecord record;
     private final Found found;
     private final boolean isUnknown;
+    private final @Nullable DroppedCommands dropped;
 
-    private ForcedConfiguration(StoppedNode node, NodeRecord record, Found found) {
+    private ForcedConfiguration(StoppedNode node, NodeRecord record, Found found, @Nullable DroppedCommands dropped) {
         this.node = node;
         this.record = record;
         this.found = found;
+        this.dropped = dropped;
         this.isUnknown = found.record() == null;
     }
 
-    static ForcedConfiguration plan(StoppedNode node, Found found) {
+    static ForcedConfiguration plan(StoppedNode node, Found found, @Nullable DroppedCommands dropped) {
         NodeRecord known = found.record();
         NodeRecord record = known == null ? somebody(found.configuration()) : known;
         if (!record.founded()) {
@@ -74,7 +77,7 @@ final class ForcedConfiguration implements DirectoryChange {
         if (found.configuration().members().isEmpty()) {
             throw nothingYet();
         }
-        return new ForcedConfiguration(node, record, found);
+        return new ForcedConfiguration(node, record, found, dropped);
     }
 
     /**
@@ -121,6 +124,11 @@ final class ForcedConfiguration implements DirectoryChange {
                 .toList();
     }
 
+    /** The last entry that stays. */
+    private long end() {
+        return dropped == null ? found.usable().index() : dropped.index();
+    }
+
     private String kept() {
         return LogFolder.freeName(node.directory(), LogFolder.NAME + ".bad");
     }
@@ -135,31 +143,20 @@ final class ForcedConfiguration implements DirectoryChange {
             steps.add("Give this node, " + record.nodeId() + ", a new cluster id to replace "
                     + Long.toHexString(record.clusterId()) + ".");
         }
-        if (!found.isLogWhole()) {
+        if (dropped != null) {
+            steps.add("Keep the log as " + kept() + ", and continue with what comes before " + dropped.first() + ".");
+        } else if (!found.isLogWhole()) {
             steps.add("Keep the damaged log as " + kept()
                     + ", and continue with the intact entries before the first damaged one.");
         }
-        steps.add("Append an entry to its log, after entry " + found.usable().index()
-                + ", that makes it the only voter of its cluster.");
+        steps.add(
+                "Append an entry to its log, after entry " + end() + ", that makes it the only voter of its cluster.");
         return steps;
     }
 
     @Override
     public List<String> losses() {
-        List<String> losses = new ArrayList<>();
-        losses.add("Every write that is not on this node is lost for good, including acknowledged ones. Its data"
-                + " ends with entry " + found.usable().index() + " of term "
-                + found.usable().term() + ", proposed at "
-                + LoggedEntries.time(found.stampEnd())
-                + "; how many later entries the other nodes had is unknown.");
-        if (!found.isLogWhole()) {
-            losses.add("Its log is damaged: everything after entry "
-                    + found.usable().index()
-                    + " is lost, including intact entries. If another directory of the cluster still exists, check"
-                    + " that one first.");
-        }
-        losses.add("Uncommitted writes at the end of its log become part of the data: some that were answered UNKNOWN,"
-                + " or not at all, will have taken effect.");
+        List<String> losses = dropped == null ? lostWithOthers() : new ArrayList<>(List.of(dropped.loss()));
         if (record.loss() != Loss.NONE) {
             losses.add(
                     "This node may itself have lost the last entries that it acknowledged, and had not recovered them"
@@ -185,6 +182,24 @@ final class ForcedConfiguration implements DirectoryChange {
         return losses;
     }
 
+    private List<String> lostWithOthers() {
+        List<String> losses = new ArrayList<>();
+        losses.add("Every write that is not on this node is lost for good, including acknowledged ones. Its data"
+                + " ends with entry " + found.usable().index() + " of term "
+                + found.usable().term() + ", proposed at "
+                + LoggedEntries.time(found.stampEnd())
+                + "; how many later entries the other nodes had is unknown.");
+        if (!found.isLogWhole()) {
+            losses.add("Its log is damaged: everything after entry "
+                    + found.usable().index()
+                    + " is lost, including intact entries. If another directory of the cluster still exists, check"
+                    + " that one first.");
+        }
+        losses.add("Uncommitted writes at the end of its log become part of the data: some that were answered UNKNOWN,"
+                + " or not at all, will have taken effect.");
+        return losses;
+    }
+
     private static String names(List<Member> members) {
         return members.stream()
                 .map(member -> member.nodeId() + " at " + member.address())
@@ -200,7 +215,7 @@ final class ForcedConfiguration implements DirectoryChange {
             }
             try (NodeFile file = NodeFile.open(environment.disk())) {
                 file.write(alone(environment.random().nextLong()));
-                if (found.isLogWhole()) {
+                if (found.isLogWhole() && dropped == null) {
                     RemnantFile.delete(environment.disk()); // It does not belong to the log that was checked.
                 } else {
                     salvage(environment, kept);
@@ -243,12 +258,15 @@ final class ForcedConfiguration implements DirectoryChange {
         environment.disk().deleteFolder(Conversion.FRESH);
         try (LogStore to = provider.open(fresh, Durability.HIGH)) {
             try (LogStore from = provider.open(log, Durability.HIGH)) {
-                long through = Math.min(from.last().index(), found.usable().index());
+                long through = Math.min(from.last().index(), end());
                 LogPieces.copy(from, found.snapshot(), through, to);
             } catch (CorruptLogException e) {
                 to.reset(found.snapshot()); // It can't be opened, so none of its entries were counted.
             }
             addRemnant(environment.disk(), to);
+            if (dropped != null) {
+                dropped.removeFrom(to);
+            }
             to.sync();
         }
         LogFolder.replace(environment.disk(), Conversion.FRESH, kept);
@@ -258,9 +276,9 @@ final class ForcedConfiguration implements DirectoryChange {
 
     /** An earlier repair may have left entries beside the log. */
     private void addRemnant(Disk disk, LogStore to) throws IOException {
-        if (to.last().index() < found.usable().index()) {
+        if (to.last().index() < end()) {
             try (RemnantFile remnant = Objects.requireNonNull(RemnantFile.open(disk))) {
-                while (to.last().index() < found.usable().index()) {
+                while (to.last().index() < end()) {
                     to.append(remnant.read(to.last().index() + 1, LogPieces.PIECE));
                 }
             }

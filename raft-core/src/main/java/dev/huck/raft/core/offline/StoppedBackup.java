@@ -95,5 +95,10 @@ final class StoppedBackup implements NodeDirectory {
     }
 
     @Override
+    public DirectoryChange forceConfigurationBefore(long index, int ordinal) {
+        throw noNode();
+    }
+
+    @Override
     public void close() {}
 }

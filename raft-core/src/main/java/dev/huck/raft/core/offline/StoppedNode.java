@@ -170,7 +170,13 @@ public final class StoppedNode implements NodeDirectory {
 
     @Override
     public DirectoryChange forceConfiguration() {
-        return ForcedConfiguration.plan(this, look(damage -> {}));
+        return ForcedConfiguration.plan(this, look(damage -> {}), null);
+    }
+
+    @Override
+    public DirectoryChange forceConfigurationBefore(long index, int ordinal) {
+        Found found = look(damage -> {});
+        return ForcedConfiguration.plan(this, found, DroppedCommands.from(this, found, index, ordinal));
     }
 
     /** A change made to the directory in the same way as by a starting node. */

@@ -289,6 +289,7 @@ public final class EventLoop {
                 if (raft.role() == Role.LEADER && group.writer.stalledNanos() > raft.diskPatienceNanos()) {
                     step(new Event.DiskStalled());
                 }
+                group.machine.watch(environment.nanoTime());
                 raft.wake(environment.nanoTime());
                 carryOut();
                 mailbox.wake(); // Requests that did not wake the loop are handled now at the latest.

@@ -9,6 +9,7 @@ import dev.huck.raft.core.entry.Entries;
 import dev.huck.raft.core.host.Metrics;
 import dev.huck.raft.core.machine.CommandContext;
 import dev.huck.raft.core.machine.CommandRunner;
+import dev.huck.raft.core.machine.CommandWatch;
 import dev.huck.raft.core.machine.EngineCommands;
 import dev.huck.raft.core.machine.MachineFault;
 import dev.huck.raft.core.machine.MachineState;
@@ -27,6 +28,7 @@ final class EntryRunner {
     private final Metrics metrics;
     private final Runnable changed;
     private final CommandContext context;
+    private final CommandWatch watch = new CommandWatch();
 
     /**
      * Creates a runner.
@@ -101,7 +103,13 @@ final class EntryRunner {
             // The node stops, but until then nobody may read or save an entry that is half applied.
             state.distrust("MACHINE this node has failed, and is stopping; nothing was done, ask another node");
             throw e;
+        } finally {
+            watch.ends();
         }
+    }
+
+    CommandWatch watch() {
+        return watch;
     }
 
     private void configured(Configuration configuration) throws MachineFault {
@@ -131,6 +139,7 @@ final class EntryRunner {
         times.pause();
         int count = 0;
         for (; next(calls); count++) {
+            watch.begins(entry.index(), count);
             context.moveTo(count);
             Operation operation =
                     operations == null || count >= operations.length ? null : (Operation) operations[count];

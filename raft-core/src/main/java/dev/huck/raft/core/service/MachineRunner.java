@@ -212,6 +212,11 @@ public final class MachineRunner implements ReplicatedMachine {
         return appliedIndex;
     }
 
+    @Override
+    public void watch(long now) {
+        entries.watch().look(now);
+    }
+
     /** @return the current instance, for routing passes. Thread-safe */
     public Machine machine() {
         return state.machine();

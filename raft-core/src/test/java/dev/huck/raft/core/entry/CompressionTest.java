@@ -66,4 +66,18 @@ final class CompressionTest {
             return true;
         }
     }
+
+    @Test
+    void anEntryIsCutShortWhetherItIsCompressedOrNot() {
+        Command set = Command.of("SET", "k", "v".repeat(50_000));
+        Command get = Command.of("GETDEL", "k");
+        Command nothing = Command.of(SessionTag.ENGINE, "nothing");
+        byte[] plain = Entries.commands(5, 7, List.of(set, get, set));
+        for (byte[] payload : List.of(plain, Entries.compressed(plain))) {
+            assertArrayEquals(
+                    Entries.commands(5, 7, List.of(set, get, nothing)), Entries.cutShort(payload, 2, nothing));
+            assertArrayEquals(
+                    Entries.commands(5, 7, List.of(nothing, nothing, nothing)), Entries.cutShort(payload, 0, nothing));
+        }
+    }
 }

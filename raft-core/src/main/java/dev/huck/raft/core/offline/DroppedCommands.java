@@ -1,0 +1,76 @@
+package dev.huck.raft.core.offline;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogStore;
+import dev.huck.raft.core.entry.Entries;
+import dev.huck.raft.core.entry.SessionTag;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * A command that no node gets past, and everything after it in the log. The commands before it in the same entry stay,
+ * as their replies may have been sent.
+ *
+ * @param index the command's entry
+ * @param ordinal how many commands of the entry come before it
+ * @param last the end of the log
+ */
+record DroppedCommands(long index, int ordinal, long last) {
+    /** The engine does nothing for a command that it does not know. */
+    private static final Command NOTHING = Command.of(SessionTag.ENGINE, "dropped");
+
+    /**
+     * Looks the command up.
+     *
+     * @throws HuckException.StartFailed if it is not there to be dropped
+     */
+    static DroppedCommands from(StoppedNode node, Found found, long index, int ordinal) {
+        long covered = found.snapshot().index();
+        long last = found.usable().index();
+        if (index <= covered) {
+            throw refusal("this node is past entry " + index + ": its snapshot covers the entries up to " + covered
+                    + ". If it starts and serves, let the others join it with empty directories");
+        }
+        List<Command> commands = new ArrayList<>();
+        if (index <= last) {
+            node.read(index, index, entry -> commands.addAll(entry.commands()));
+        }
+        if (ordinal < 0 || ordinal >= commands.size()) {
+            throw refusal("there is no command " + index + ":" + ordinal + ", as "
+                    + (index > last
+                            ? "the intact log ends with entry " + last
+                            : "this log has " + commands.size() + " commands in that entry")
+                    + ". Take the place from the log messages of this node, or from huck-log dump");
+        }
+        return new DroppedCommands(index, ordinal, last);
+    }
+
+    private static HuckException refusal(String why) {
+        return new HuckException.StartFailed("ERR " + why, null);
+    }
+
+    /** Describes the first one. */
+    String first() {
+        return "command " + index + ":" + ordinal;
+    }
+
+    String loss() {
+        return "That command and all after it, up to entry " + last + ", are dropped; changes of settings stay. Only go"
+                + " on if this node has named the command in its log messages, and no node got past it. Otherwise"
+                + " acknowledged writes may be lost.";
+    }
+
+    /** Removes them from a copy of the log that has their entry. */
+    void removeFrom(LogStore log) throws IOException {
+        List<LogEntry> shortened = new ArrayList<>();
+        log.read(index, entry -> {
+            shortened.add(new LogEntry(index, entry.term(), Entries.cutShort(entry.payload(), ordinal, NOTHING)));
+            return false;
+        });
+        log.truncateSuffix(index);
+        log.append(shortened);
+    }
+}
