@@ -226,4 +226,31 @@ class RoomTest {
         DirectNode larger = DirectNode.restore(node.snapshot(), new CloneMachine(4L * HEAP));
         assertEquals(1, larger.line("COPY list k").asLong());
     }
+
+    @Test
+    void smallerHeapOfAnotherNodeStays() throws InterruptedException {
+        node.line("SET k v");
+        node.line("SET k v");
+        node.send("config-set", Settings.HEAP_SIZE, HEAP / 2);
+        Thread.sleep(150); // The size is written at most ten times a second.
+        node.line("SET k v");
+        assertEquals(Integer.toString(HEAP / 2), machine.settings().get(Settings.HEAP_SIZE));
+        node.send("config-set", Settings.HEAP_SIZE, 2 * HEAP);
+        node.line("SET k v");
+        assertEquals(Integer.toString(HEAP), machine.settings().get(Settings.HEAP_SIZE));
+    }
+
+    @Test
+    void historyOfALaterStreamIsNotEmptyWhenMemoryIsShort() {
+        fill();
+        node.line("XADD second * field value");
+        node.line("XGROUP CREATE second g 0");
+        node.line("XGROUP CREATE stream g 0");
+        for (int i = 0; i < 2; i++) {
+            node.line("XREADGROUP GROUP g c STREAMS second stream > >");
+        }
+        List<Result> histories = elements(node.line("XREADGROUP GROUP g c STREAMS stream second 0 0"));
+        assertTrue(elements(elements(histories.get(0)).get(1)).size() < ELEMENTS);
+        assertEquals(1, elements(elements(histories.get(1)).get(1)).size());
+    }
 }

@@ -214,14 +214,16 @@ final class Calls {
         return command;
     }
 
-    /** Why so many bytes are too many for a command or a reply; null if they are not. */
+    /** Describes the limit that a command or a reply of this length exceeds; null if it fits. */
     private @Nullable String excess(long bytes) {
         long most = bytes <= SHORT || run == null ? LONGEST : Math.max(SHORT, Math.min(LONGEST, run.longest()));
         if (bytes <= most) {
             return null;
         }
         return "longer than " + (most >> 20) + " MB"
-                + (most < LONGEST ? ", which is all that the heap (-Xmx) has room for" : "");
+                + (most < LONGEST
+                        ? ", which is all that the heap (-Xmx) has room for: split it, or start all nodes with a larger heap"
+                        : ": split it");
     }
 
     private int mayCall(Stack stack) {

@@ -59,11 +59,11 @@ public final class Room {
      * @throws CommandException if there is no room for it
      */
     public void take(long bytes) {
-        took(0, bytes);
+        takeMore(0, bytes);
     }
 
     /** The same for a command that has added something already. */
-    public void took(long added, long more) {
+    public void takeMore(long added, long more) {
         if (added + more >= LITTLE && more > free()) {
             throw full();
         }
@@ -88,7 +88,7 @@ public final class Room {
      *
      * @throws CommandException if there is no room for it
      */
-    public void use(long bytes) {
+    public void borrow(long bytes) {
         if (bytes >= LITTLE && bytes > spare()) {
             throw full();
         }

@@ -58,7 +58,7 @@ public final class RdbCommands {
             reply.nil();
             return;
         }
-        database.room().use(3 * database.weight(value)); // The buffer doubles as it grows, and is copied.
+        database.room().borrow(3 * database.weight(value)); // The buffer doubles as it grows, and is copied.
         try {
             reply.bulk(Payload.of(out -> {
                 out.next(RdbValues.type(value.kind()));
@@ -117,7 +117,7 @@ public final class RdbCommands {
         Value value = read(command.bytes(2), builder).withDeadline(deadline);
         try {
             // Its elements count as data already.
-            database.room().took(database.weight() - before, value.content().length);
+            database.room().takeMore(database.weight() - before, value.content().length);
         } catch (CommandException e) {
             builder.discard();
             throw e;

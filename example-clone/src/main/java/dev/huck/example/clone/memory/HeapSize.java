@@ -11,7 +11,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the size of this node's heap to the log, for {@link Room}, if the log has another. It waits for a client's write to do so:
+ * Writes the size of this node's heap to the log, for {@link Room}, if the log has another. A node raises the size once
+ * after its start, and only lowers it from then on, so the smallest heap wins. It waits for a client's write to do so:
  * a node that has never taken one can still be added to another cluster. Any thread that routes commands.
  */
 public final class HeapSize {
@@ -27,6 +28,9 @@ public final class HeapSize {
 
     private volatile long sentAt = System.nanoTime() - AGAIN_NANOS;
 
+    /** Whether the log has had this node's size since the start. */
+    private volatile boolean hasAgreed;
+
     public HeapSize(Database database, CommandTable commands, long bytes) {
         this.database = database;
         this.commands = commands;
@@ -35,9 +39,16 @@ public final class HeapSize {
 
     /** A command is routed. */
     public void before(Caller caller, Command command) {
+        long excess = database.settings().heapSize() - bytes;
         // Machines of the same kind seldom have exactly the same memory.
-        boolean differs = Math.abs(database.settings().heapSize() - bytes) > bytes / 8;
-        if (!differs || bytes == UNKNOWN || caller == Caller.NONE || !goesToLog(commands.spec(command))) {
+        if (Math.abs(excess) <= bytes / 8) {
+            if (!hasAgreed) {
+                hasAgreed = true;
+            }
+            return;
+        }
+        boolean isAnothersSmaller = hasAgreed && excess < 0 && excess != -bytes;
+        if (isAnothersSmaller || bytes == UNKNOWN || caller == Caller.NONE || !goesToLog(commands.spec(command))) {
             return;
         }
         long now = System.nanoTime();

@@ -60,7 +60,9 @@ public final class RdbInput {
     }
 
     static RdbException tooLarge(long most) {
-        String why = most < LONGEST ? ", as the heap (-Xmx) has no more room" : "";
+        String why = most < LONGEST
+                ? ", as the heap (-Xmx) has no more room: start all nodes with a larger one"
+                : ": split it";
         return RdbException.unsupported("a value that takes more than " + (most >> 20) + " MB in one piece" + why);
     }
 

@@ -144,7 +144,7 @@ final class ScriptRun implements ScriptEngine.Run {
     /** A script that only moves data or stores its arguments is left to the engine like any other write, and is not stopped halfway. */
     private void count(CommandSpec spec, Command command) {
         if (spec.flags().contains("denyoom")) {
-            room.took(room.weight() - expected, command.encodedLength());
+            room.takeMore(room.weight() - expected, command.encodedLength());
         } else if (spec.flags().contains("pubsub")) { // Messages are kept until the script ends.
             published.add((long) command.length(0) + command.length(1));
         }

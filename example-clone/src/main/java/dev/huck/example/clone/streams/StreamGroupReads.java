@@ -140,11 +140,12 @@ public final class StreamGroupReads {
         groups.see(context, options.key(which), group, consumer);
         List<StreamEntry> entries = new ArrayList<>();
         for (Pending pending : group.pending(consumer, after.next(), options.most(false))) {
-            if (tally.isFull()) {
+            // At least one, as an empty list would say that nothing is pending.
+            if (!entries.isEmpty() && tally.isFull()) {
                 break;
             }
             StreamEntry entry = stream.entry(pending.id());
-            tally.add(entry == null ? 0 : entry.size());
+            tally.count(entry == null ? 0 : entry.size());
             if (entry != null) {
                 group.putPending(new Pending(pending.id(), consumer, Deadlines.now(context), pending.deliveries() + 1));
             }

@@ -94,7 +94,7 @@ public final class CommonSubsequence {
             throw new CommandException("ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len");
         }
         // Two rows of lengths, and a bit for each pair in a set that doubles as it grows.
-        database.room().use((other.length + 1L) * (2 * Integer.BYTES + one.length / 4));
+        database.room().borrow((other.length + 1L) * (2 * Integer.BYTES + one.length / 4));
         List<Match> matches = matches(one, other);
         int length = matches.stream().mapToInt(Match::length).sum();
         if (options.places) {
