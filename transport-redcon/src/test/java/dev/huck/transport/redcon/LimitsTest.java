@@ -289,6 +289,18 @@ class LimitsTest {
     }
 
     @Test
+    void aClientThatDoesNotReadMakesNoOthersReplyFail() throws IOException {
+        try (Served served = served(Served.options().memoryBudgetBytes(32 << 20))) {
+            Wire slow = served.connect();
+            slow.socket.setReceiveBufferSize(4096);
+            slow.ask("ZEROS 33000000\r\n", 11); // Once the reply has begun, all of it is counted.
+            assertEquals(
+                    2_000_012,
+                    served.connect().ask("ZEROS 2000000\r\n", 2_000_012).length());
+        }
+    }
+
+    @Test
     void slowReadersTogetherTakeNoMoreThanThereIsMemoryForAndWhoReadsIsServed() throws IOException {
         try (Served served = served(Served.options().memoryBudgetBytes(8 << 20))) {
             List<Wire> slow = new ArrayList<>();

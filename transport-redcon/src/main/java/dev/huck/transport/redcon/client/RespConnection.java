@@ -51,7 +51,8 @@ public final class RespConnection implements ClientConnection {
         this.id = id;
         this.socket = socket;
         this.maxOutputBytes = maxOutputBytes;
-        this.replies = new ReplyBuffer(maxOutputBytes, output::room);
+        // Clients that do not read may hold all of it. For a reply of up to an eighth, the slowest of them has to go.
+        this.replies = new ReplyBuffer(maxOutputBytes, () -> Math.max(output.room(), output.limit() / 8));
         this.replyBytes = replies::drainTo;
         this.info = new ClientInfo(id, socket);
     }

@@ -176,7 +176,8 @@ public final class ReplyBuffer implements ReplySink {
 
     @Override
     public void bulk(byte[] source, int offset, int count) {
-        if (count > LONG && !isMuted() && !overflowed && !isDropped && length + (long) count > free()) {
+        boolean mayBeReplaced = !isMuted() && !overflowed && !isDropped && !(isPush && owed > 0);
+        if (count > LONG && mayBeReplaced && length + (long) count > free()) {
             error(noMemory(count + " bytes"));
             return;
         }

@@ -205,6 +205,14 @@ class ReplyBufferTest {
     }
 
     @Test
+    void noErrorTakesThePlaceOfAMessage() {
+        room = 2 << 20;
+        buffer.push(1);
+        buffer.bulk(new byte[3 << 20]);
+        assertTrue(buffer.length() > 3 << 20);
+    }
+
+    @Test
     void textIsUtf8() {
         buffer.text("\u00e4\u20ac");
         assertEquals("$5\r\n\u00e4\u20ac\r\n", written());
