@@ -26,8 +26,9 @@ final class ForceConfigCommand extends ChangeCommand {
             names = "--before",
             paramLabel = "INDEX[:N]",
             converter = Place.Converter.class,
-            description = "drop a command that holds up every node, and all after it: those of entry INDEX but its"
-                    + " first N (default: 0), and all later entries")
+            description =
+                    "drop a command that blocks every node: keeps only the first N commands (default: 0) of entry INDEX,"
+                            + " and no later entry")
     private @Nullable Place before;
 
     /** A command in the log. */

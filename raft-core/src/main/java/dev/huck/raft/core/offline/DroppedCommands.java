@@ -58,7 +58,8 @@ record DroppedCommands(long index, int ordinal, long last) {
     }
 
     String loss() {
-        return "That command and all after it, up to entry " + last + ", are dropped; changes of settings stay. Only go"
+        return "That command and all after it, up to entry " + last
+                + ", are dropped; changes of the Raft settings stay. Only go"
                 + " on if this node has named the command in its log messages, and no node got past it. Otherwise"
                 + " acknowledged writes may be lost.";
     }

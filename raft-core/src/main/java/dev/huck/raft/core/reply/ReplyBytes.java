@@ -181,8 +181,8 @@ public final class ReplyBytes implements ReplySink {
 
     private String beyondLimit() {
         return "NOREPLY done, but the reply is longer than the " + (most >> 20)
-                + " MB that the leader passes to another node at once: ask for less, send the command to the leader,"
-                + " or start all nodes with a larger heap (-Xmx)";
+                + " MB that the leader passes to another node"
+                + " (an eighth of its heap at most, counting 64 bytes for each element): ask for less at once";
     }
 
     private void resize(long capacity, long needed) {

@@ -122,9 +122,11 @@ public final class ReplyGuard implements Reply {
     /** Sets the result of a command whose reply was made by another guard. */
     public void settle(ReplyGuard apart) {
         settle((Object) apart.resultHash());
-        other = Hashing.value(0, apart.otherHash());
-        otherSettled = true;
+        result = new Apart(Hashing.value(0, apart.otherHash()));
     }
+
+    /** The other form's hash of such a result, which the reply that is written afterwards must not change. */
+    private record Apart(long other) {}
 
     /** What is written from now on comes from the engine, so it is the same in both forms. */
     public void countAlike() {
@@ -142,6 +144,9 @@ public final class ReplyGuard implements Reply {
      * states the result as it is.
      */
     public long otherHash() {
+        if (result instanceof Apart apart) {
+            return apart.other;
+        }
         if (!settled) {
             return otherSettled ? hash : other;
         }

@@ -77,6 +77,23 @@ final class ReplyGuardTest {
     }
 
     @Test
+    void resultInASessionCountsInTheOtherFormToo() {
+        ReplyGuard table = new ReplyGuard(() -> {});
+        table.run(new ReplyBytes(), reply -> reply.integer(7), "a command");
+        ReplyGuard free = new ReplyGuard(() -> {});
+        free.begin(null);
+        free.settle((Object) 7L);
+
+        guard.begin(null);
+        guard.settle(free);
+        long expected = guard.resultHash();
+        guard.begin(null);
+        guard.settle(table);
+        guard.integer(7); // The recorded reply is passed on to the client.
+        assertEquals(expected, guard.otherHash());
+    }
+
+    @Test
     void resultCountsInTheOtherFormAsThatWouldHaveIt() {
         for (boolean heard : new boolean[] {false, true}) {
             assertSame(reply -> reply.integer(7), 7L, heard);
