@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Short commands that would take much of the heap. */
@@ -228,8 +229,7 @@ class RoomTest {
     }
 
     @Test
-    void smallerHeapOfAnotherNodeStays() throws InterruptedException {
-        node.line("SET k v");
+    void smallerHeapOfAnotherNodeIsNotOverwrittenAtOnce() throws InterruptedException {
         node.line("SET k v");
         node.send("config-set", Settings.HEAP_SIZE, HEAP / 2);
         Thread.sleep(150); // The size is written at most ten times a second.
@@ -252,5 +252,17 @@ class RoomTest {
         List<Result> histories = elements(node.line("XREADGROUP GROUP g c STREAMS stream second 0 0"));
         assertTrue(elements(elements(histories.get(0)).get(1)).size() < ELEMENTS);
         assertEquals(1, elements(elements(histories.get(1)).get(1)).size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RPUSH k, LPOP k", "SADD k, SPOP k", "ZADD k 1, ZPOPMAX k"})
+    void popWhoseReplyMightNotBeSentTakesNothing(String add, String pop) {
+        for (int i = 0; i < 100; i++) {
+            node.line(add + " " + i + "x".repeat(LONG));
+        }
+        long weight = machine.database().weight();
+        assertTrue(node.line(pop + " 100").toString().contains("Pop fewer at once"));
+        assertEquals(weight, machine.database().weight());
+        assertFalse(node.line(pop + " 50").isError());
     }
 }

@@ -1,7 +1,9 @@
 package dev.huck.example.clone.data;
 
 import dev.huck.raft.api.CommandException;
+import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.ToIntFunction;
 
 /**
  * Refuses commands that need much more memory than their own length, if the heap lacks it. The engine only looks at how full the heap is
@@ -18,6 +20,11 @@ public final class Room {
     private static final int COPIES = 3;
     /** The objects around an element in a collection of Java's. */
     private static final int OBJECTS = 64;
+
+    /** What a part of a reply takes beside its content, on its way through a follower. */
+    private static final int PART = 80;
+
+    private static final long MOST_POPPED = 200 << 20;
 
     private final LongSupplier heap;
     private final LongSupplier weight;
@@ -91,6 +98,25 @@ public final class Room {
     public void borrow(long bytes) {
         if (bytes >= LITTLE && bytes > spare()) {
             throw full();
+        }
+    }
+
+    /**
+     * To be called before elements are popped. They would be lost if the engine did not send their reply, which it does up to an
+     * eighth of the heap, and by default to 256 MB. A single one can always be popped.
+     *
+     * @param parts how many parts the reply has for each
+     * @throws CommandException if they are too many
+     */
+    public <T> void checkPop(List<T> elements, ToIntFunction<T> length, int parts) {
+        if (elements.size() < 2 || heap.getAsLong() == 0) {
+            return;
+        }
+        long bytes = elements.stream().mapToLong(length::applyAsInt).sum() + (long) PART * parts * elements.size();
+        long most = Math.min(heap.getAsLong() / 10, MOST_POPPED);
+        if (bytes >= LITTLE && bytes > most) {
+            throw new CommandException("OOM these elements are too many for one reply: the limit is " + (most >> 20)
+                    + " MB, counting " + PART * parts + " more bytes for each. Pop fewer at once");
         }
     }
 

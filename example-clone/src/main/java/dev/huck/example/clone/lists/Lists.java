@@ -145,6 +145,7 @@ public final class Lists {
         ListValue list = database.list(value);
         long taken = Math.min(count, list.size());
         List<byte[]> elements = list.elements(new Range(atLeft ? 0 : list.size() - taken, taken));
+        database.room().checkPop(elements, element -> element.length, 1);
         if (!atLeft) {
             Collections.reverse(elements);
         }

@@ -11,8 +11,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the size of this node's heap to the log, for {@link Room}, if the log has another. A node raises the size once
- * after its start, and only lowers it from then on, so the smallest heap wins. It waits for a client's write to do so:
+ * Writes the size of this node's heap to the log, for {@link Room}, if the log has another. A larger size is replaced at once
+ * and a smaller one once a minute, so that unequal nodes do not keep overwriting each other. It waits for a client's write to do so:
  * a node that has never taken one can still be added to another cluster. Any thread that routes commands.
  */
 public final class HeapSize {
@@ -22,14 +22,13 @@ public final class HeapSize {
     /** The write may be on its way, or lost. */
     private static final long AGAIN_NANOS = Duration.ofMillis(100).toNanos();
 
+    private static final long RAISE_NANOS = Duration.ofMinutes(1).toNanos();
+
     private final Database database;
     private final CommandTable commands;
     private final long bytes;
 
-    private volatile long sentAt = System.nanoTime() - AGAIN_NANOS;
-
-    /** Whether the log has had this node's size since the start. */
-    private volatile boolean hasAgreed;
+    private volatile long sentAt = System.nanoTime() - RAISE_NANOS;
 
     public HeapSize(Database database, CommandTable commands, long bytes) {
         this.database = database;
@@ -39,20 +38,14 @@ public final class HeapSize {
 
     /** A command is routed. */
     public void before(Caller caller, Command command) {
-        long excess = database.settings().heapSize() - bytes;
+        long logged = database.settings().heapSize();
         // Machines of the same kind seldom have exactly the same memory.
-        if (Math.abs(excess) <= bytes / 8) {
-            if (!hasAgreed) {
-                hasAgreed = true;
-            }
-            return;
-        }
-        boolean isAnothersSmaller = hasAgreed && excess < 0 && excess != -bytes;
-        if (isAnothersSmaller || bytes == UNKNOWN || caller == Caller.NONE || !goesToLog(commands.spec(command))) {
+        boolean differs = Math.abs(logged - bytes) > bytes / 8;
+        if (!differs || bytes == UNKNOWN || caller == Caller.NONE || !goesToLog(commands.spec(command))) {
             return;
         }
         long now = System.nanoTime();
-        if (now - sentAt >= AGAIN_NANOS) {
+        if (now - sentAt >= (logged != UNKNOWN && logged < bytes ? RAISE_NANOS : AGAIN_NANOS)) {
             sentAt = now;
             caller.propose(Command.of("config-set", Settings.HEAP_SIZE, bytes));
         }

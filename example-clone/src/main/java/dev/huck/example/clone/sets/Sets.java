@@ -140,6 +140,7 @@ public final class Sets {
         List<byte[]> popped = new ArrayList<>();
         Room.Tally tally = database.room().tally();
         Picks.of(context.random(), set.size(), count, tally).forEach(place -> popped.add(tally.add(set.nth(place))));
+        database.room().checkPop(popped, member -> member.length, 1);
         popped.forEach(set::remove);
         if (!popped.isEmpty()) {
             database.store(context, key, old, KIND, set);

@@ -117,6 +117,7 @@ public final class SortedSetPops {
         SortedMembers members = SortedSets.of(database, old);
         long taken = Math.min(count, members.size());
         List<SortedMembers.Member> found = members.members(new Range(fromMin ? 0 : members.size() - taken, taken));
+        database.room().checkPop(found, member -> member.name().length, 3);
         if (!fromMin) {
             Collections.reverse(found);
         }
