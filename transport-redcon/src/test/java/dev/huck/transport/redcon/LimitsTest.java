@@ -289,14 +289,16 @@ class LimitsTest {
     }
 
     @Test
-    void aClientThatDoesNotReadMakesNoOthersReplyFail() throws IOException {
-        try (Served served = served(Served.options().memoryBudgetBytes(32 << 20))) {
-            Wire slow = served.connect();
-            slow.socket.setReceiveBufferSize(4096);
-            slow.ask("ZEROS 33000000\r\n", 11); // Once the reply has begun, all of it is counted.
+    void clientsThatDoNotReadDoNotFailAnotherClientsLongerReply() throws IOException {
+        try (Served served = served(Served.options().memoryBudgetBytes(64 << 20))) {
+            for (int i = 0; i < 9; i++) {
+                Wire slow = served.connect();
+                slow.socket.setReceiveBufferSize(4096);
+                slow.ask("ZEROS 7000000\r\n", 10); // Once the reply has begun, all of it is counted.
+            }
             assertEquals(
-                    2_000_012,
-                    served.connect().ask("ZEROS 2000000\r\n", 2_000_012).length());
+                    8_000_012,
+                    served.connect().ask("ZEROS 8000000\r\n", 8_000_012).length());
         }
     }
 

@@ -51,7 +51,9 @@ public final class RespConnection implements ClientConnection {
         this.id = id;
         this.socket = socket;
         this.maxOutputBytes = maxOutputBytes;
-        // Clients that do not read may hold all of it. For a reply of up to an eighth, the slowest of them has to go.
+        // Clients that do not read may use up the budget. A reply of up to an eighth of it is still sent, and the
+        // slowest
+        // clients are disconnected.
         this.replies = new ReplyBuffer(maxOutputBytes, () -> Math.max(output.room(), output.limit() / 8));
         this.replyBytes = replies::drainTo;
         this.info = new ClientInfo(id, socket);

@@ -130,7 +130,7 @@ public final class Outbox {
         if (before <= AHEAD && now > AHEAD) {
             budget.changed(this);
         }
-        boolean shared = fits || before > most || budget.makeRoom(this);
+        boolean shared = fits || before > most || budget.makeRoom(this, bytes);
         if (before > most) {
             overflow(now, "more than --max-output");
         } else if (!shared) {

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.ToLongFunction;
 
 /**
  * Memory for what all clients leave unread. When it is used up, the clients that leave the most are disconnected, and not
@@ -44,12 +45,14 @@ public final class Unread extends SharedBudget {
      * Disconnects as many of the slowest clients as necessary.
      *
      * @param next the client for which there is no memory
+     * @param added its newest bytes, which it has had no time to read
      * @return false if it is one of them, or if there is none to be had in time
      */
-    boolean makeRoom(Outbox next) {
+    boolean makeRoom(Outbox next, long added) {
+        ToLongFunction<Backlog> unread = backlog -> backlog.bytes() - (backlog.client() == next ? added : 0);
         List<Backlog> most = slow.stream()
                 .map(client -> new Backlog(client, client.unsent()))
-                .sorted(Comparator.comparingLong(Backlog::bytes).reversed())
+                .sorted(Comparator.comparingLong(unread).reversed())
                 .toList();
         // What those hold that are being closed is as good as free.
         long missing = held()
