@@ -27,7 +27,7 @@ final class ForceConfigCommand extends ChangeCommand {
             paramLabel = "INDEX[:N]",
             converter = Place.Converter.class,
             description =
-                    "drop a command that blocks every node: keeps only the first N commands (default: 0) of entry INDEX,"
+                    "drop a command that blocks every node: keep only the first N commands (default: 0) of entry INDEX,"
                             + " and no later entry")
     private @Nullable Place before;
 

@@ -102,11 +102,11 @@ public final class Room {
     }
 
     /**
-     * To be called before elements are popped. They would be lost if the engine did not send their reply, which it does up to an
-     * eighth of the heap, and by default to 256 MB. A single one can always be popped.
+     * To be called before elements are popped. They would be lost if their reply were not sent, and the engine limits
+     * replies to an eighth of the heap, and by default to 256 MB. A single one can always be popped.
      *
      * @param parts how many parts the reply has for each
-     * @throws CommandException if they are too many
+     * @throws CommandException if there are too many
      */
     public <T> void checkPop(List<T> elements, ToIntFunction<T> length, int parts) {
         if (elements.size() < 2 || heap.getAsLong() == 0) {
@@ -115,7 +115,7 @@ public final class Room {
         long bytes = elements.stream().mapToLong(length::applyAsInt).sum() + (long) PART * parts * elements.size();
         long most = Math.min(heap.getAsLong() / 10, MOST_POPPED);
         if (bytes >= LITTLE && bytes > most) {
-            throw new CommandException("OOM these elements are too many for one reply: the limit is " + (most >> 20)
+            throw new CommandException("OOM too many elements for one reply: the limit is " + (most >> 20)
                     + " MB, counting " + PART * parts + " more bytes for each. Pop fewer at once");
         }
     }

@@ -59,9 +59,9 @@ record DroppedCommands(long index, int ordinal, long last) {
 
     String loss() {
         return "That command and all after it, up to entry " + last
-                + ", are dropped; changes of the Raft settings stay. Only go"
-                + " on if this node has named the command in its log messages, and no node got past it. Otherwise"
-                + " acknowledged writes may be lost.";
+                + ", are dropped; changes of the Raft settings stay. Continue only"
+                + " if this node has logged the command's position, and no node got past it. Otherwise acknowledged"
+                + " writes may be lost.";
     }
 
     /** Removes them from a copy of the log that has their entry. */

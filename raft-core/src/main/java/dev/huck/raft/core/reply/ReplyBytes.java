@@ -180,9 +180,9 @@ public final class ReplyBytes implements ReplySink {
     }
 
     private String beyondLimit() {
-        return "NOREPLY done, but the reply is longer than the " + (most >> 20)
-                + " MB that the leader passes to another node"
-                + " (an eighth of its heap at most, counting 64 bytes for each element): ask for less at once";
+        return "NOREPLY done, but the reply does not fit into the " + (most >> 20)
+                + " MB that the leader passes to another node for one client at once (an eighth of its heap at most,"
+                + " counting 64 bytes for each element): ask for less";
     }
 
     private void resize(long capacity, long needed) {

@@ -46,7 +46,7 @@ final class NodeSetup {
     }
 
     /**
-     * Changes the versions of a node that restarts. The protocol may be downgraded, except while a node lacks log
+     * Changes the versions of a node that restarts. The protocol is only ever upgraded while a node lacks log
      * entries: without a leader it has to ask others for them, which the old protocol can neither do nor answer. The
      * machine's commands can't be downgraded once they were used.
      */
