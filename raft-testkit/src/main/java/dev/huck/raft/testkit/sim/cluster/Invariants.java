@@ -71,7 +71,7 @@ public final class Invariants implements SimLog.Observer {
     private final List<@Nullable Watched> watched = new ArrayList<>();
 
     /** The contents of a lost disk, including entries that it had lost earlier. */
-    private record Lost(SimLog log, long snapshot, List<LogPosition> forgotten) {
+    private record Lost(SimLog log, long snapshot, List<LogPosition> forgotten, long last) {
         boolean vouchedFor(long index, long term) {
             return log.holdsDurably(index, term)
                     || index <= snapshot
@@ -160,7 +160,8 @@ public final class Invariants implements SimLog.Observer {
     private long last(long storeId) {
         SimHost host = stores.get(storeId);
         if (host == null) {
-            return 0;
+            Lost gone = lost.get(storeId);
+            return gone == null ? 0 : gone.last();
         }
         List<LogPosition> forgotten = host.forgotten();
         long before =
@@ -207,7 +208,7 @@ public final class Invariants implements SimLog.Observer {
     void wiped(SimHost host) {
         stores.forEach((storeId, of) -> {
             if (of.equals(host)) {
-                lost.put(storeId, new Lost(host.log(), host.durableSnapshot(), host.forgotten()));
+                lost.put(storeId, new Lost(host.log(), host.durableSnapshot(), host.forgotten(), last(storeId)));
             }
         });
         stores.values().removeIf(host::equals);
