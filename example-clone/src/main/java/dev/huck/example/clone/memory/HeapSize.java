@@ -11,9 +11,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the size of this node's heap to the log, for {@link Room}, if the log has another. A larger size is replaced at once
- * and a smaller one once a minute, so that unequal nodes do not keep overwriting each other. It waits for a client's write to do so:
- * a node that has never taken one can still be added to another cluster. Any thread that routes commands.
+ * Writes the size of this node's heap to the log, for {@link Room}, if the log has another. A larger size is replaced at
+ * once and a smaller one once a minute, so that unequal nodes do not keep overwriting each other. It waits for a client's
+ * write to do so: a node that has never taken one can still be added to another cluster. Any thread that routes commands.
  */
 public final class HeapSize {
     /** Instead of a size: nothing is written. */

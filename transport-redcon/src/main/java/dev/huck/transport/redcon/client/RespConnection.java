@@ -51,9 +51,8 @@ public final class RespConnection implements ClientConnection {
         this.id = id;
         this.socket = socket;
         this.maxOutputBytes = maxOutputBytes;
-        // Clients that do not read may use up the budget. A reply of up to an eighth of it is still sent, and the
-        // slowest
-        // clients are disconnected.
+        // Clients that do not read may use up the budget. A reply of up to an eighth of it is still sent,
+        // and the slowest clients are disconnected.
         this.replies = new ReplyBuffer(maxOutputBytes, () -> Math.max(output.room(), output.limit() / 8));
         this.replyBytes = replies::drainTo;
         this.info = new ClientInfo(id, socket);
