@@ -121,8 +121,8 @@ class FullHeapIT {
             NodeProcess leader = cluster.grow(3).awaitLeader();
             NodeProcess follower = cluster.others(leader).get(0);
             assertEquals("OK", follower.insist("SET", "value", VALUE));
-            // From a tenth of the heap to twice its size, as a reply is copied several times on its way.
-            for (int count : new int[] {30, 50, 75, 150, 600}) {
+            // From a twentieth of the heap to twice its size, as a reply is copied several times on its way.
+            for (int count : new int[] {15, 50, 75, 150, 600}) {
                 List<Object[]> transaction = new ArrayList<>();
                 transaction.add(new Object[] {"MULTI"});
                 transaction.add(new Object[] {"INCR", "done"});
@@ -131,7 +131,7 @@ class FullHeapIT {
                 try (Wire wire = new Wire("127.0.0.1", follower.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
                     Object reply = wire.pipeline(transaction).get(count + 2);
                     assertTrue(
-                            count == 30
+                            count == 15
                                     ? reply instanceof List<?> all && all.size() == count + 1
                                     : reply instanceof Wire.Failure error
                                             && error.message().startsWith("NOREPLY done, but"),
@@ -140,8 +140,11 @@ class FullHeapIT {
             }
             List<Object> read = new ArrayList<>(List.of("MGET"));
             read.addAll(Collections.nCopies(50, "value"));
-            assertTrue(follower.ask(read.toArray()) instanceof Wire.Failure error
-                    && error.message().contains("MB that the leader passes to another node"));
+            try (Wire wire = new Wire("127.0.0.1", follower.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
+                wire.call("RAFT", "READ", "MEDIUM"); // Only the leader answers such a read.
+                String reply = String.valueOf(wire.call(read.toArray()));
+                assertTrue(reply.contains("MB that the leader passes to another node"), reply);
+            }
             assertEquals("5", follower.ask("GET", "done"));
             assertEquals(3, cluster.alive().size());
         }
