@@ -65,7 +65,7 @@ public final class Corruption {
 
     /** Called when a command is applied; returns how to corrupt the machine. */
     Flip flip(SimProcess process, long position) {
-        if (isTurned || armed == Flip.NONE || process.host() != victim || world.now() > armedUntil) {
+        if (!isArmed() || process.host() != victim) {
             return Flip.NONE;
         }
         isTurned = true;
@@ -141,9 +141,13 @@ public final class Corruption {
                 || host.disk().names().stream().anyMatch(name -> host.disk().contains(name, SimMachine.WRONG));
     }
 
-    /** Whether any machine has. */
+    /** Whether any machine has, or will with its next command: what begins now may end after that. */
     public boolean isSomewhere() {
-        return victim != null && isOn(victim);
+        return victim != null && (isOn(victim) || isArmed());
+    }
+
+    private boolean isArmed() {
+        return !isTurned && armed != Flip.NONE && world.now() <= armedUntil;
     }
 
     /**
