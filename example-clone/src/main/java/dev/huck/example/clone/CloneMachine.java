@@ -97,7 +97,7 @@ public final class CloneMachine implements Machine {
         exports = new RdbExport(database, scripts);
         Growth growth = new Growth(database);
         commands = table(database, queues, transactions, scripts, eviction, growth, imports);
-        heapSize = new HeapSize(database, commands, heap);
+        heapSize = new HeapSize(database, commands, heap, System::nanoTime);
         growth.consistOf(commands);
         imports.consistOf(commands);
         eviction.consistOf(commands);

@@ -6,10 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.example.clone.data.Settings;
+import dev.huck.example.clone.memory.HeapSize;
+import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Result;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -229,15 +235,31 @@ class RoomTest {
     }
 
     @Test
-    void smallerHeapOfAnotherNodeIsNotOverwrittenAtOnce() throws InterruptedException {
-        node.line("SET k v");
-        node.send("config-set", Settings.HEAP_SIZE, HEAP / 2);
-        Thread.sleep(150); // The size is written at most ten times a second.
-        node.line("SET k v");
-        assertEquals(Integer.toString(HEAP / 2), machine.settings().get(Settings.HEAP_SIZE));
-        node.send("config-set", Settings.HEAP_SIZE, 2 * HEAP);
-        node.line("SET k v");
-        assertEquals(Integer.toString(HEAP), machine.settings().get(Settings.HEAP_SIZE));
+    void largerSizeIsReplacedAtOnceAndASmallerOneOnceAMinute() {
+        assertEquals(List.of(0, 1, 59, 60), proposalsAgainst(2 * HEAP));
+        assertEquals(List.of(0, 60), proposalsAgainst(HEAP / 2));
+    }
+
+    /** The seconds at which a client's write makes a node propose its size, while the log keeps another. */
+    private List<Integer> proposalsAgainst(int logged) {
+        node.send("config-set", Settings.HEAP_SIZE, logged);
+        int[] now = {0};
+        List<Integer> proposed = new ArrayList<>();
+        Caller caller = new Caller() {
+            @Override
+            public void propose(Command write) {
+                proposed.add(now[0]);
+            }
+        };
+        CommandTable table = CommandTable.builder()
+                .write("touch", Arity.arity(0), (context, command, reply) -> reply.ok())
+                .build();
+        HeapSize size = new HeapSize(machine.database(), table, HEAP, () -> TimeUnit.SECONDS.toNanos(now[0]));
+        for (int second : new int[] {0, 1, 59, 60}) {
+            now[0] = second;
+            size.before(caller, Command.of("touch"));
+        }
+        return proposed;
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.CommandTable;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,13 +28,16 @@ public final class HeapSize {
     private final Database database;
     private final CommandTable commands;
     private final long bytes;
+    private final LongSupplier nanoTime;
 
-    private volatile long sentAt = System.nanoTime() - RAISE_NANOS;
+    private volatile long sentAt;
 
-    public HeapSize(Database database, CommandTable commands, long bytes) {
+    public HeapSize(Database database, CommandTable commands, long bytes, LongSupplier nanoTime) {
         this.database = database;
         this.commands = commands;
         this.bytes = bytes;
+        this.nanoTime = nanoTime;
+        this.sentAt = nanoTime.getAsLong() - RAISE_NANOS;
     }
 
     /** A command is routed. */
@@ -44,7 +48,7 @@ public final class HeapSize {
         if (!differs || bytes == UNKNOWN || caller == Caller.NONE || !goesToLog(commands.spec(command))) {
             return;
         }
-        long now = System.nanoTime();
+        long now = nanoTime.getAsLong();
         if (now - sentAt >= (logged != UNKNOWN && logged < bytes ? RAISE_NANOS : AGAIN_NANOS)) {
             sentAt = now;
             caller.propose(Command.of("config-set", Settings.HEAP_SIZE, bytes));
