@@ -402,7 +402,8 @@ public final class ReplyBuffer implements ReplySink {
     }
 
     private static String noMemory(String size) {
-        return "NOREPLY done, but this node has no memory for a reply of " + size + " now: see --memory-budget";
+        return "NOREPLY done, but this node has no memory for a reply of " + size
+                + " now: ask for less at once, or raise --memory-budget, which is at most an eighth of the heap (-Xmx)";
     }
 
     private void overflow() {

@@ -158,8 +158,9 @@ class ReplyBufferTest {
         buffer.bulk(new byte[3 << 20]);
         buffer.ok();
         assertEquals(
-                lines("*2|-NOREPLY done, but this node has no memory for a reply of 3145728 bytes now:"
-                        + " see --memory-budget|+OK|"),
+                lines(
+                        "*2|-NOREPLY done, but this node has no memory for a reply of 3145728 bytes now:"
+                                + " ask for less at once, or raise --memory-budget, which is at most an eighth of the heap (-Xmx)|+OK|"),
                 written());
     }
 
@@ -170,7 +171,8 @@ class ReplyBufferTest {
             room = 8 << 20;
             many(3_000);
             buffer.ok();
-            assertTrue(written().endsWith("+OK\r\n"));
+            String whole = written();
+            assertTrue(whole.length() > 3_000_000 && whole.endsWith("-ERR inside\r\n+OK\r\n"));
             assertFalse(buffer.overflowed());
 
             room = 2 << 20;
@@ -181,8 +183,9 @@ class ReplyBufferTest {
             buffer.errors(errors::add);
             assertEquals(List.of("NOREPLY"), errors);
             assertEquals(
-                    lines(":1|-NOREPLY done, but this node has no memory for a reply of more than 2080768 bytes now:"
-                            + " see --memory-budget|:2|"),
+                    lines(
+                            ":1|-NOREPLY done, but this node has no memory for a reply of more than 2080768 bytes now:"
+                                    + " ask for less at once, or raise --memory-budget, which is at most an eighth of the heap (-Xmx)|:2|"),
                     written());
         }
     }
