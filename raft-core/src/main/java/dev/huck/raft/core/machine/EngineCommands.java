@@ -216,7 +216,7 @@ public final class EngineCommands {
             throws MachineFault {
         Verdict verdict = state.sessions().admit(tag, context.nanos(), bounds);
         if (verdict instanceof Run) {
-            // The table keeps no longer reply, so only the node that has the client needs it.
+            // A reply beyond replyBytes is not kept, so only the node that has the client needs it.
             recorded.limit(reply.isHeard() ? Long.MAX_VALUE : 0, bounds.replyBytes());
             byte[] bytes = record(command, state, context);
             state.sessions().ran(tag, recorded.isLastReplaced() ? null : bytes, bounds);

@@ -82,7 +82,7 @@ public final class ReplyBytes implements ReplySink {
      * @param alwaysBytes a reply of at most this length is never replaced
      */
     public void limit(long mostBytes, long alwaysBytes) {
-        most = Math.min(mostBytes, Integer.MAX_VALUE - (1 << 24));
+        most = Math.min(mostBytes, Integer.MAX_VALUE - (1 << 24)); // Leaves room to count the short ones that follow.
         always = alwaysBytes;
     }
 
