@@ -135,10 +135,7 @@ public final class Simulation {
             heal();
         }
         if (runUntil(cluster.health()::isLed, TEN_ELECTIONS, "no leader within ten election timeouts of healing")
-                && runUntil(
-                        this::isSettled,
-                        CONVERGENCE + cluster.health().snapshotNanos(),
-                        "the healed cluster does not settle")) {
+                && settles()) {
             long settledAt = world.now();
             application.judge();
             if (world.violation() == null && !isCore) { // A bare quorum can't do without any node.
@@ -227,6 +224,17 @@ public final class Simulation {
                 everySecond(work);
             }
         });
+    }
+
+    private boolean settles() {
+        long within = CONVERGENCE + cluster.health().snapshotNanos();
+        // Many nodes can take most of that time to single out a wrong machine. Once it is emptied, the time starts
+        // again.
+        return reaches(this::isSettled, within)
+                || runUntil(
+                        this::isSettled,
+                        operator.emptiedWrongAt() + within - world.now(),
+                        "the healed cluster does not settle");
     }
 
     private boolean isSettled() {

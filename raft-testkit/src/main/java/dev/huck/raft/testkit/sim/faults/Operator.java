@@ -32,6 +32,8 @@ public final class Operator {
     /** For each machine with empty disks, until when its node may replace itself; 0 if that is not decided. */
     private final long[] returns;
 
+    private long emptiedWrongAt;
+
     public Operator(SimWorld world, SimCluster cluster) {
         this.world = world;
         this.cluster = cluster;
@@ -271,6 +273,7 @@ public final class Operator {
         if (wrong != null && core != null && othersAreQuorum(wrong, core)) {
             world.trace(wrong.number(), "has a machine that is wrong for good");
             empty(wrong);
+            emptiedWrongAt = world.now();
             return true;
         }
         if (leader != null
@@ -279,6 +282,11 @@ public final class Operator {
             transfer();
         }
         return false;
+    }
+
+    /** When a node was last emptied because its machine was wrong; 0 if none was. */
+    public long emptiedWrongAt() {
+        return emptiedWrongAt;
     }
 
     private boolean othersAreQuorum(SimHost host, CoreView core) {
