@@ -106,9 +106,10 @@ class ForceConfigIT {
 
     @Test
     void aScriptThatHoldsUpEveryNodeIsDroppedAndNothingAcknowledgedIsLost() throws Exception {
-        // Lua hashes only some bytes of a long string, so these all collide, and each step takes longer than the last.
-        String script = "redis.call('SET', 'half', 'done') local all, rest = {}, ('x'):rep(121)"
-                + " for i = 1, 1e6 do all[i] = (1e6 + i) .. rest end";
+        // Lua hashes a number by the sum of its two halves, so these all collide, and each step takes longer than the
+        // last.
+        String script = "redis.call('SET', 'half', 'done') local all = {}"
+                + " for i = 1, 1e6 do all[2 ^ 52 + i * (2 ^ 32 - 1)] = true end";
         try (ClusterProcesses cluster = ClusterProcesses.steady(folder).grow(3)) {
             NodeProcess leader = cluster.awaitLeader();
             NodeProcess survivor = cluster.others(leader).get(0);

@@ -24,7 +24,11 @@ final class Calls {
     private static final int ERROR = -1;
 
     /** How many steps a script may take. Commands count as many as Lua takes in the same time, roughly. */
-    private static final long MOST = 100_000_000;
+    static final long MOST = 100_000_000;
+
+    private static final String COLLISIONS =
+            "the script took too many steps to tell apart long strings that differ in only a few bytes:"
+                    + " use fewer of them at once;";
 
     private static final int COMMAND = 250;
     /** This many count as one step. */
@@ -41,6 +45,8 @@ final class Calls {
     private final Stack main;
     /** Coroutines that have called; Lua keeps them until they are closed. */
     private final Set<Lua> others = new LinkedHashSet<>();
+
+    private final Collisions collisions = new Collisions();
 
     private @Nullable Run run;
     private @Nullable Throwable failure;
@@ -64,8 +70,9 @@ final class Calls {
         add("mayCall", this::mayCall);
         add("spent", stack -> {
             stack.lua.lua_pushnumber(stack.state, (double) spent);
+            stack.lua.lua_pushnumber(stack.state, (double) collisions.steps());
             seen = spent;
-            return 1;
+            return 2;
         });
         add("excess", stack -> {
             String excess = excess((long) stack.number(1));
@@ -90,14 +97,22 @@ final class Calls {
         main.push("most");
         main.lua.lua_pushnumber(main.state, (double) MOST);
         main.lua.lua_rawset(main.state, -3);
+        main.push("tooManyCollisions");
+        main.push(COLLISIONS);
+        main.lua.lua_rawset(main.state, -3);
         main.push("null");
         main.lua.lua_pushlightuserdata(main.state, 0);
         main.lua.lua_rawset(main.state, -3);
         Bits.FUNCTIONS.forEach(this::add);
         Maths.FUNCTIONS.forEach(this::add);
-        add("search", Calls::search);
+        collisions.functions().forEach(this::add);
+        add("search", this::search);
         add("handle", stack -> {
             stack.lua.lua_pushlightuserdata(stack.state, (long) stack.number(1));
+            return 1;
+        });
+        add("compiling", stack -> {
+            stack.lua.lua_pushnumber(stack.state, (double) Source.steps(stack.bytes(1)));
             return 1;
         });
         add("prepareSource", stack -> {
@@ -156,13 +171,34 @@ final class Calls {
         isResp3 = false;
         spent = 0;
         seen = 0;
+        collisions.reset();
         random = new RandomNumbers(script == null ? 0 : script.random().nextInt());
+    }
+
+    /**
+     * Counts a script's keys and arguments, before Lua gets them.
+     *
+     * @throws CommandException if they alone take too many steps
+     */
+    void admit(Run script) {
+        script.keys().forEach(key -> collisions.made(key, 0, key.length));
+        script.arguments().forEach(argument -> collisions.made(argument, 0, argument.length));
+        if (collisions.steps() > MOST) {
+            throw new CommandException(
+                    "ERR too many long keys or arguments that differ in only a few bytes: pass fewer of them at once");
+        }
     }
 
     void end() {
         run = null;
         others.forEach(Lua::close);
         others.clear();
+    }
+
+    /** Why a script that has ended by itself must fail all the same, or null: it may have seen a reply that was left empty. */
+    @Nullable
+    String overrun() {
+        return collisions.steps() > MOST ? COLLISIONS : null;
     }
 
     /** Whether the script wants, and returns, the types of the newer protocol. */
@@ -206,7 +242,9 @@ final class Calls {
             throw new CommandException("ERR the script's command is " + excess);
         }
         spent += COMMAND + length / BYTES;
-        if (spent > MOST) { // The sandbox stops it soon, but it must not go on with commands until then.
+        if (spent > MOST
+                || collisions.steps()
+                        > MOST) { // The sandbox stops it soon, but it must not go on with commands until then.
             throw new CommandException("ERR the script took too many steps");
         }
         Command command = command(words, (int) length);
@@ -241,7 +279,7 @@ final class Calls {
         CommandReply reply;
         try {
             Command command = takeCommand(stack);
-            reply = new CommandReply(stack, isResp3);
+            reply = new CommandReply(stack, isResp3, collisions);
             Objects.requireNonNull(run).call(command, reply);
         } catch (CommandException e) {
             stack.top(0);
@@ -252,14 +290,19 @@ final class Calls {
             return error(stack, "ERR the node has failed", false);
         }
         spent += reply.cost();
-        if (spent - seen > LATE) {
-            stack.apply("lookNow", 0);
-            stack.lua.lua_pop(stack.state, 1);
-        }
+        lookIfDue(stack);
         if (!isProtected && reply.isError()) {
             return ERROR;
         }
         return 1;
+    }
+
+    /** If a limit is met, the script's next step fails. */
+    private void lookIfDue(Stack stack) {
+        if (spent - seen > LATE || collisions.steps() > MOST) {
+            stack.apply("lookNow", 0);
+            stack.lua.lua_pop(stack.state, 1);
+        }
     }
 
     private static Command command(ByteBuffer[] words, int length) {
@@ -286,22 +329,24 @@ final class Calls {
     }
 
     /** Makes a message a table, which is returned or thrown. */
-    private static int error(Stack stack, String message, boolean isProtected) {
-        new CommandReply(stack, false).error(message);
+    private int error(Stack stack, String message, boolean isProtected) {
+        new CommandReply(stack, false, collisions).error(message);
         return isProtected ? 1 : ERROR;
     }
 
     /**
-     * Takes a text, a pattern, where to begin, the most matches, whether it is plain, and the most steps. Returns the steps and the
-     * matches.
+     * Takes a text, a pattern, where to begin, the most matches, whether it is plain, the most steps, and whether to count its
+     * captures as made. Returns the steps and the matches.
      */
-    private static int search(Stack stack) {
-        Search search = new Search(stack.view(1), stack.view(2), (long) stack.number(6));
+    private int search(Stack stack) {
+        Collisions counter = stack.lua.lua_toboolean(stack.state, 7) != 0 ? collisions : null;
+        Search search = new Search(stack.view(1), stack.view(2), (long) stack.number(6), counter);
         if (stack.lua.lua_toboolean(stack.state, 5) != 0) {
             search.plain((int) stack.number(3));
         } else {
             search.matching((int) stack.number(3), (int) stack.number(4));
         }
+        lookIfDue(stack);
         stack.lua.lua_pushnumber(stack.state, (double) (SEARCH + search.steps()));
         stack.lua.lua_pushnumber(stack.state, search.matches());
         return 2;

@@ -11,14 +11,20 @@ import java.util.Map;
 final class Chunks {
     /** How many are kept. */
     private static final int KEPT = 500;
+    /** Bytes of their sources. Their strings take memory, and slow down every script that makes one with the same hash. */
+    private static final int KEPT_BYTES = 8 << 20;
+
+    private record Chunk(int reference, int bytes) {}
 
     private static final byte COMPILED = 0x1b;
 
     private final Stack stack;
     private final int adopt;
     private final int adoptLibrary;
-    /** References, by name. Those that are used come last. */
-    private final Map<String, Integer> references = new LinkedHashMap<>(16, 0.75f, true);
+    /** By name. Those that are used come last. */
+    private final Map<String, Chunk> chunks = new LinkedHashMap<>(16, 0.75f, true);
+
+    private long bytes;
 
     /**
      * Creates the object.
@@ -33,9 +39,9 @@ final class Chunks {
     }
 
     int script(Script script) {
-        Integer known = references.get(script.name());
+        Chunk known = chunks.get(script.name());
         return known != null
-                ? known
+                ? known.reference()
                 : add(
                         script.name(),
                         compile(script, "@user_script", "ERR Error compiling script (new function): ", adopt));
@@ -43,16 +49,21 @@ final class Chunks {
 
     int library(Script library) {
         String name = "library " + library.name();
-        Integer known = references.get(name);
+        Chunk known = chunks.get(name);
         return known != null
-                ? known
+                ? known.reference()
                 : add(name, compile(library, "@user_function", "ERR Error compiling function: ", adoptLibrary));
     }
 
-    private int compile(Script script, String place, String failure, int adopter) {
+    private Chunk compile(Script script, String place, String failure, int adopter) {
         byte[] source = script.source();
         if (source.length > 0 && source[0] == COMPILED) { // It could do anything.
             throw new CommandException(failure + place.substring(1) + ":1: compiled code is not accepted");
+        }
+        if (Source.steps(source) > Calls.MOST) {
+            throw new CommandException(failure + place.substring(1)
+                    + ": too many conditions, or too many long strings that differ in only a few bytes:"
+                    + " split the script, or pass its data as arguments");
         }
         stack.apply("tidy", 0);
         stack.top(0);
@@ -72,16 +83,19 @@ final class Chunks {
         stack.get(adopter);
         stack.must(stack.lua.luaJ_loadbuffer(stack.state, code, code.remaining(), "="));
         stack.must(stack.lua.lua_pcall(stack.state, 1, 1, 0));
-        return stack.keep();
+        return new Chunk(stack.keep(), source.length);
     }
 
-    private int add(String name, int reference) {
-        references.put(name, reference);
-        if (references.size() > KEPT) {
-            Iterator<Integer> oldest = references.values().iterator();
-            stack.forget(oldest.next());
+    private int add(String name, Chunk chunk) {
+        chunks.put(name, chunk);
+        bytes += chunk.bytes();
+        Iterator<Chunk> oldest = chunks.values().iterator();
+        while (chunks.size() > KEPT || (bytes > KEPT_BYTES && chunks.size() > 1)) {
+            Chunk dropped = oldest.next();
+            stack.forget(dropped.reference());
+            bytes -= dropped.bytes();
             oldest.remove();
         }
-        return reference;
+        return chunk.reference();
     }
 }

@@ -17,6 +17,7 @@ final class CommandReply implements Reply {
 
     private final Stack stack;
     private final boolean isResp3;
+    private final Collisions collisions;
 
     private Kind[] kinds = new Kind[8];
     /** For each, how many values are still to come, and have come. */
@@ -32,9 +33,10 @@ final class CommandReply implements Reply {
      *
      * @param isResp3 whether the script wants the types of the newer protocol
      */
-    CommandReply(Stack stack, boolean isResp3) {
+    CommandReply(Stack stack, boolean isResp3, Collisions collisions) {
         this.stack = stack;
         this.isResp3 = isResp3;
+        this.collisions = collisions;
     }
 
     /** In steps of a script. */
@@ -142,7 +144,9 @@ final class CommandReply implements Reply {
 
     @Override
     public void bulk(byte[] bytes, int offset, int length) {
-        stack.push(bytes, offset, length);
+        collisions.made(bytes, offset, length);
+        // Beyond the limit, the script ends before it can see this reply.
+        stack.push(bytes, offset, collisions.steps() > Calls.MOST ? 0 : length);
         cost += length / 50;
         add();
     }

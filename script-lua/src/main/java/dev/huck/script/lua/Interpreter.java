@@ -18,8 +18,10 @@ final class Interpreter {
     /** Each uses those before it. */
     private static final List<String> PARTS = List.of(
             "limits",
+            "collisions",
             "sandbox",
             "errors",
+            "walk",
             "memory",
             "removed",
             "keys",
@@ -131,11 +133,12 @@ final class Interpreter {
     private void run(String name, Run given, Reply reply, Start start) throws IOException {
         calls.begin(given);
         try {
+            calls.admit(given);
             int arguments = start.push();
             list(given.keys());
             list(given.arguments());
             int status = lua.lua_pcall(stack.state, arguments + 2, 2, 0);
-            String stopped = status == 0 ? null : stopped();
+            String stopped = status == 0 ? calls.overrun() : stopped();
             calls.throwFailure();
             if (stopped != null) {
                 throw new CommandException("ERR " + stopped + " script: " + name);

@@ -1,6 +1,7 @@
 package dev.huck.script.lua;
 
 import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tries a search before Lua does it, to count its work: Lua can't be interrupted in one, and a short pattern can take years. This
@@ -34,17 +35,19 @@ final class Search {
     private final int patternEnd;
 
     private final long mostWork;
+    private final @Nullable Collisions collisions;
     private final int[] starts = new int[MOST_CAPTURES];
     private final int[] lengths = new int[MOST_CAPTURES];
     private int captures;
     private long work;
     private int matches;
 
-    /** Prepares a search with a limit on its steps. */
-    Search(ByteBuffer text, ByteBuffer pattern, long mostSteps) {
+    /** Prepares a search with a limit on its steps, and with what counts the strings that its matches become, if they do. */
+    Search(ByteBuffer text, ByteBuffer pattern, long mostSteps, @Nullable Collisions collisions) {
         this.text = text;
         this.pattern = pattern;
         this.mostWork = mostSteps * LOOKS;
+        this.collisions = collisions;
         int end = 0;
         while (end < pattern.limit() && pattern.get(end) != 0) {
             end++;
@@ -85,9 +88,7 @@ final class Search {
                 int end = match(at, isAnchored ? 1 : 0);
                 if (end != NONE) {
                     matches++;
-                    for (int i = 0; i < captures; i++) {
-                        spend(Math.max(0, lengths[i])); // Each becomes a string.
-                    }
+                    countStrings(at, end);
                 }
                 if (isAnchored) {
                     return;
@@ -96,6 +97,23 @@ final class Search {
             }
         } catch (End e) {
             // The work so far is the answer.
+        }
+    }
+
+    /** Each capture becomes a string, or else the whole match. */
+    private void countStrings(int from, int to) {
+        for (int i = 0; i < captures; i++) {
+            spend(Math.max(0, lengths[i]));
+            countString(starts[i], lengths[i]);
+        }
+        if (captures == 0) {
+            countString(from, to - from);
+        }
+    }
+
+    private void countString(int from, int length) {
+        if (collisions != null && length >= Collisions.LONG) {
+            collisions.made(text.slice(from, length));
         }
     }
 

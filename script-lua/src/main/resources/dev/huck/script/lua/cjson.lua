@@ -5,7 +5,7 @@ local byte, char, find, format, gsub, match, sub =
   string.byte, string.char, string.find, string.format, string.gsub, string.match, sandbox.sub
 local concat, floor, next, select, tonumber, tostring, type =
   sandbox.tables.concat, math.floor, next, select, tonumber, tostring, type
-local huge = math.huge
+local huge, made = math.huge, sandbox.collisions.made
 
 local options = {
   ratio = 2, safe = 10, converts = false, encoded = 1000, decoded = 1000, digits = 14, odd = false, reads = true, keeps = true,
@@ -24,9 +24,9 @@ local function quoted(text)
     sandbox.spend(#text / 16)
   end
   if find(text, '[%c"\\/]') then
-    text = gsub(text, '[%c"\\/]', escapes)
+    text = made(gsub(text, '[%c"\\/]', escapes))
   end
-  return '"' .. text .. '"'
+  return made('"' .. text .. '"')
 end
 
 local function number(value)
@@ -89,7 +89,7 @@ local function encode(value, out, at, depth)
       for key, member in next, value do
         at = at + 1
         if type(key) == "string" then
-          out[at] = before .. quoted(key) .. ":"
+          out[at] = made(before .. quoted(key) .. ":")
         elseif type(key) == "number" then
           out[at] = before .. '"' .. number(key) .. '":'
         else

@@ -16,6 +16,7 @@ local limits = {}
 sandbox.limits = limits
 
 local steps, due, collection, reason
+local weight, extra -- how many more each step counts as, because of keys with the same hash; and the sum of these
 local threads, depth -- the main one and the coroutines in it that have not yielded
 
 local function stop()
@@ -35,14 +36,17 @@ local function look()
   end
   steps = steps + STEPS
   due = steps + LATE
-  local all = steps + java.spent()
-  if all >= java.most then
-    finally("the script took too many steps")
+  extra = extra + weight * STEPS
+  local spent, colliding = java.spent()
+  local all = steps + spent
+  if all + colliding + extra >= java.most then
+    finally(colliding + extra > all and java.tooManyCollisions or "the script took too many steps")
   elseif all >= collection then
     collection = all + COLLECTION + all / 32
     if not sandbox.collect(threads) then
       finally("the script keeps more than 256 MB of memory")
     end
+    weight = sandbox.collisions.weigh(threads, all + colliding)
   end
   sethook(look, "", STEPS) -- Lua has counted the steps of this too.
 end
@@ -53,6 +57,8 @@ end
 
 function limits.begin()
   steps, due, collection, reason, threads, depth = 0, LATE, COLLECTION, nil, {[0] = java.main}, 0
+  weight, extra = 0, 0
+  sandbox.collisions.begin()
   sandbox.tidy()
   sethook(look, "", STEPS)
 end

@@ -4,6 +4,7 @@ local complain, count, need, spend, strings, tables =
   sandbox.complain, sandbox.count, sandbox.need, sandbox.spend, sandbox.strings, sandbox.tables
 local byte, find, gmatch, gsub, match, sub = string.byte, string.find, string.gmatch, string.gsub, string.match, string.sub
 local asText, int, long = sandbox.asText, sandbox.int, sandbox.long
+local captured, made = sandbox.collisions.captured, sandbox.collisions.made
 local modf, search, tostring, type, unpack = math.modf, sandbox.java.search, tostring, type, unpack
 
 local ALL = 2 ^ 31 - 1
@@ -18,10 +19,11 @@ local function whole(value)
   return number > ALL and ALL or number < -ALL and -ALL or (modf(number))
 end
 
--- Returns the number of matches, or nothing if Lua will refuse the arguments.
-local function try(text, pattern, from, most, isPlain)
+-- Returns the number of matches, or nothing if Lua will refuse the arguments. The last says whether Lua will make all captures
+-- strings in one step.
+local function try(text, pattern, from, most, isPlain, captures)
   if isText[type(text)] and isText[type(pattern)] and type(from) == "number" and type(most) == "number" then
-    local steps, matches = search(text, pattern, from, most, isPlain, sandbox.limits.left())
+    local steps, matches = search(text, pattern, from, most, isPlain, sandbox.limits.left(), captures)
     spend(steps)
     return matches
   end
@@ -45,7 +47,7 @@ function strings.find(text, pattern, from, isPlain)
     check(pattern)
   end
   from = from and whole(from)
-  try(text, pattern, from or 1, 1, isPlain)
+  try(text, pattern, from or 1, 1, isPlain, true)
   return find(text, pattern, from, isPlain)
 end
 
@@ -53,7 +55,7 @@ function strings.match(text, pattern, from)
   text, pattern = asText(text), asText(pattern)
   check(pattern)
   from = from and whole(from)
-  try(text, pattern, from or 1, 1)
+  try(text, pattern, from or 1, 1, false, true)
   return match(text, pattern, from)
 end
 
@@ -62,7 +64,10 @@ function strings.gmatch(text, pattern)
   text, pattern = asText(text), asText(pattern)
   check(pattern)
   try(text, type(pattern) == "string" and byte(pattern) == 94 and "%" .. pattern or pattern, 1, ALL) -- Here ^ is no anchor.
-  local iterator = gmatch(text, pattern)
+  local nextMatch = gmatch(text, pattern)
+  local function iterator()
+    return captured(nextMatch())
+  end
   sandbox.holds[iterator] = text
   return iterator
 end
@@ -73,13 +78,13 @@ local function replace(text, pattern, replacement, most)
   local parts, used, at, from, replaced = {}, 0, 1, 1, 0
   local anchored = byte(pattern) == 94
   while replaced < most do
-    local found = {find(text, pattern, at)}
+    local found = {captured(find(text, pattern, at))}
     local first, last = found[1], found[2]
     if not first then
       break
     end
     replaced = replaced + 1
-    local all = sub(text, first, last)
+    local all = made(sub(text, first, last))
     local capture = found[3] == nil and all or found[3]
     local value
     if type(replacement) == "function" then
@@ -96,7 +101,7 @@ local function replace(text, pattern, replacement, most)
     elseif type(value) ~= "string" and type(value) ~= "number" then
       complain("invalid replacement value (a " .. type(value) .. ")")
     end
-    parts[used + 1], parts[used + 2] = sub(text, from, first - 1), value
+    parts[used + 1], parts[used + 2] = made(sub(text, from, first - 1)), value
     used = used + 2
     from = last + 1
     at = last >= first and last + 1 or first + 1
@@ -112,7 +117,8 @@ function strings.gsub(text, pattern, replacement, most)
   text, pattern, replacement = asText(text), asText(pattern), asText(replacement)
   check(pattern)
   most = most and int(most)
-  local kind, matches = type(replacement), try(text, pattern, 1, most or ALL)
+  local kind = type(replacement)
+  local matches = try(text, pattern, 1, most or ALL, false, kind == "string" and find(replacement, "%%[1-9]"))
   if matches and (kind == "function" or kind == "table") then
     return replace(tostring(text), tostring(pattern), replacement, most or ALL)
   elseif matches and isText[kind] then

@@ -9,6 +9,7 @@ local getupvalue, setupvalue, loadstring, tonumber, unpack = debug.getupvalue, d
 local modf, running = math.modf, coroutine.running
 local byte, dump, format, match, sub = string.byte, string.dump, string.format, string.match, string.sub
 local finally, spend, spendOn, spendOnText = limits.finally, limits.spend, limits.spendOn, limits.spendOnText
+local note = sandbox.collisions.made
 
 -- C's functions depend on the place where the node runs; a script must not.
 os.setlocale("C")
@@ -205,6 +206,7 @@ function globals.loadstring(source, name)
     return nil, "compiled code is not accepted"
   end
   spend(1000 + #source)
+  spend(java.compiling(source))
   local loaded, problem = loadstring(java.prepareSource(source), name)
   if loaded then
     loaded, problem = java.prepareCode(dump(loaded))
@@ -406,7 +408,7 @@ local function need(length)
   end
 end
 
--- Counts what long strings take together.
+-- Counts a new string: what long ones take together, and what Lua does to find it among them.
 local function count(text)
   local length = #text
   if length > 1000 then
@@ -416,11 +418,11 @@ local function count(text)
     end
     need(length)
   end
-  return text
+  return length < 32 and text or note(text)
 end
 
 function helpers.JOINED(value)
-  if type(value) == "string" and #value > 1000 then
+  if type(value) == "string" and #value >= 32 then
     count(value)
   end
 end

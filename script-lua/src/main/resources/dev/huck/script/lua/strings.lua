@@ -37,18 +37,18 @@ function strings.char(...)
   for i = 1, given do
     codes[i] = long(codes[i])
   end
-  return char(unpack(codes, 1, given))
+  return sandbox.collisions.made(char(unpack(codes, 1, given)))
 end
 
 function strings.sub(text, from, to)
   local part = sub(asText(text), long(from), to and long(to))
-  return #part > 1000 and count(part) or part
+  return #part < 32 and part or count(part)
 end
 
 -- For the other parts, whose arguments are in order.
 function sandbox.sub(text, from, to)
   local part = sub(text, from, to)
-  return #part > 1000 and count(part) or part
+  return #part < 32 and part or count(part)
 end
 
 function strings.rep(text, times)

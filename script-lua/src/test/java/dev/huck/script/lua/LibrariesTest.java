@@ -30,7 +30,7 @@ class LibrariesTest extends WithEngine {
         String turns = run("local text = ('0'):rep(10000) local texts = {text, text .. 1, text .. 2}"
                 + " local list = {text:byte(1, 7000)} local rows = {} for i = 1, 1000 do rows[i] = i end"
                 + " local weak, turns = setmetatable({{}}, {__mode = 'v'}), 0"
-                + " while weak[1] and turns < 1000 do turns = turns + 1 " + work + " end return turns");
+                + " while #weak > 0 and turns < 1000 do turns = turns + 1 " + work + " end return turns");
         assertTrue(Integer.parseInt(turns) < 1000, turns);
     }
 

@@ -77,7 +77,7 @@ class SearchTest extends WithEngine {
             for (int i = 0; i < 20_000; i++) {
                 String text = pick(random, List.of("aaab1 ()].-AF\t\0".split("")), 12);
                 String pattern = pick(random, ITEMS, 6);
-                Search search = new Search(bytes(text), bytes(pattern), 1_000_000);
+                Search search = new Search(bytes(text), bytes(pattern), 1_000_000, null);
                 search.matching(1, Integer.MAX_VALUE);
                 lua.getGlobal("count");
                 lua.push(text.replace('\0', '0'));

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 abstract class WithEngine {
     ScriptEngine engine;
     final List<String> called = new ArrayList<>();
+    List<byte[]> arguments = List.of(new byte[] {0, -1, 'x'});
 
     @BeforeEach
     void open() throws IOException {
@@ -43,7 +44,7 @@ abstract class WithEngine {
 
         @Override
         public List<byte[]> arguments() {
-            return List.of(new byte[] {0, -1, 'x'});
+            return arguments;
         }
 
         @Override
@@ -59,6 +60,13 @@ abstract class WithEngine {
                 case "break" -> throw new IllegalStateException("broken");
                 case "long" ->
                     reply.bulk(Arrays.copyOf(("" + called.size()).getBytes(StandardCharsets.UTF_8), 1 << 20));
+                case "records" -> {
+                    int count = Integer.parseInt(command.string(0));
+                    reply.array(count);
+                    for (int i = 0; i < count; i++) {
+                        reply.bulk(record(i));
+                    }
+                }
                 case "flags" -> {
                     reply.set(20);
                     for (int i = 0; i < 20; i++) {
@@ -68,6 +76,11 @@ abstract class WithEngine {
                 default -> reply.integer(called.size());
             }
         }
+    }
+
+    /** One of a million strings that have the same hash in Lua 5.1. */
+    static byte[] record(int number) {
+        return ((1_000_000 + number) + "x".repeat(2_000)).getBytes(StandardCharsets.UTF_8);
     }
 
     String run(String script) throws IOException {

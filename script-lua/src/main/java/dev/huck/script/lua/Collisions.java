@@ -1,0 +1,124 @@
+package dev.huck.script.lua;
+
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.zip.CRC32C;
+
+/**
+ * Counts the work for long strings with the same hash. Lua 5.1 hashes at most 32 bytes of a string, and compares a new one with
+ * all that have its hash, in one step. So a million records that differ only in a number can take hours.
+ *
+ * <p>Only a sample of the strings is remembered. It is chosen by their content, so all nodes have the same, and a string that is
+ * made again does not count as another.
+ */
+final class Collisions {
+    /** Lua hashes all bytes of a shorter string. As in collisions.lua. */
+    static final int LONG = 32;
+    /** This many comparisons count as a step. */
+    static final int COMPARISONS = 8;
+    /** This many bytes of a string count as one more comparison. */
+    private static final int BYTES = 256;
+    /** One string in this many is remembered. */
+    private static final int SAMPLE = 128;
+
+    private final CRC32C checksum = new CRC32C();
+
+    private Set<Long> sample = new HashSet<>();
+    /** About how many strings there are with a hash. */
+    private Map<Integer, Integer> counts = new HashMap<>();
+
+    private int largest;
+    private long steps;
+
+    /** What collisions.lua calls. */
+    Map<String, Calls.Function> functions() {
+        return Map.of(
+                "made",
+                stack -> {
+                    made(stack.view(1));
+                    return 0;
+                },
+                "kept",
+                stack -> {
+                    ByteBuffer text = stack.view(1);
+                    remember(text, hash(text));
+                    return 0;
+                },
+                "forget",
+                stack -> {
+                    forget();
+                    return 0;
+                },
+                "colliding",
+                stack -> {
+                    stack.lua.lua_pushnumber(stack.state, counts.getOrDefault(hash(stack.view(1)), 0));
+                    return 1;
+                },
+                "mostColliding",
+                stack -> {
+                    stack.lua.lua_pushnumber(stack.state, largest);
+                    return 1;
+                });
+    }
+
+    /** Starts again, for another script. */
+    void reset() {
+        forget();
+        steps = 0;
+    }
+
+    long steps() {
+        return steps;
+    }
+
+    /** Lua has made a string, or is about to. */
+    void made(byte[] bytes, int offset, int length) {
+        if (length >= LONG) {
+            made(ByteBuffer.wrap(bytes).slice(offset, length));
+        }
+    }
+
+    /** The same for all of a buffer, whose position is 0. */
+    void made(ByteBuffer text) {
+        if (text.limit() >= LONG) {
+            int hash = hash(text);
+            int own = remember(text, hash) ? SAMPLE : 0;
+            steps += (counts.getOrDefault(hash, 0) - own) * (1L + text.limit() / BYTES) / COMPARISONS;
+        }
+    }
+
+    /** Returns whether the string is in the sample. */
+    private boolean remember(ByteBuffer text, int hash) {
+        checksum.reset();
+        checksum.update(text);
+        long content = checksum.getValue();
+        // Checksums of similar strings form a pattern, which the product breaks up.
+        boolean isChosen = ((content * 0x9e3779b97f4a7c15L) >>> 48) % SAMPLE == 0;
+        if (isChosen && sample.add(((long) hash << 32) | content)) {
+            largest = Math.max(largest, counts.merge(hash, SAMPLE, Integer::sum));
+        }
+        return isChosen;
+    }
+
+    private void forget() {
+        if (largest > 0) {
+            sample = new HashSet<>();
+            counts = new HashMap<>();
+            largest = 0;
+        }
+    }
+
+    /** A hash of what Lua looks at: the length, the last byte, and those at even distances before it. */
+    private static int hash(ByteBuffer text) {
+        int length = text.limit();
+        int distance = length / LONG + 1;
+        int hash = length;
+        for (int end = length; end >= distance; end -= distance) {
+            hash = (hash ^ text.get(end - 1)) * 0x01000193;
+        }
+        return hash;
+    }
+}
