@@ -48,6 +48,34 @@ class AtAFollowerTest {
     }
 
     @Test
+    void shardChannelsAreApartFromOthersOfTheSameName() throws IOException {
+        try (Wire subscriber = connect();
+                Wire client = connect()) {
+            assertEquals(List.of("ssubscribe", "own", 1L), subscriber.call("SSUBSCRIBE", "own"));
+            assertEquals(List.of("own"), client.call("PUBSUB", "SHARDCHANNELS", "o*"));
+            assertEquals(List.of("own", 1L, "none", 0L), client.call("PUBSUB", "SHARDNUMSUB", "own", "none"));
+            assertEquals(0L, client.call("PUBLISH", "own", "to others"));
+            assertEquals(1L, client.call("SPUBLISH", "own", "to the shard"));
+            assertEquals(List.of("smessage", "own", "to the shard"), subscriber.receive());
+            assertEquals(List.of("sunsubscribe", "own", 0L), subscriber.call("SUNSUBSCRIBE"));
+            assertEquals(0L, client.call("SPUBLISH", "own", "to nobody"));
+        }
+    }
+
+    @Test
+    void memoryIsThatOfTheNodesHeap() throws IOException {
+        try (Wire client = connect()) {
+            List<?> stats = (List<?>) client.call("MEMORY", "STATS");
+            long heap = Runtime.getRuntime().maxMemory();
+            long used = (Long) stats.get(stats.indexOf("total.allocated") + 1);
+            assertEquals(heap, stats.get(stats.indexOf("heap.max") + 1));
+            assertTrue(used > 0 && used <= heap, "" + stats);
+            String advice = (String) client.call("MEMORY", "DOCTOR");
+            assertTrue(advice.matches(".*(any memory issue|heap is nearly full).*"), advice);
+        }
+    }
+
+    @Test
     void sharedSettingIsShownAsSoonAsItIsSet() throws IOException {
         try (Wire client = connect()) {
             for (int i = 0; i < TIMES; i++) {

@@ -18,7 +18,6 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
@@ -33,13 +32,25 @@ class CloneStormTest {
     /** Those for which a connection has to be kept. */
     private static final List<String> OTHERS = List.of("multi", "exec", "discard", "watch", "unwatch");
 
+    /** It stores all that could differ between nodes. */
+    private static final String UNCERTAIN = "local order = {} for key in pairs({a = 1, b = 2, [{}] = 3, [0.5] = 4}) do"
+            + " order[#order + 1] = tostring(key) end"
+            + " return redis.call('SET', KEYS[1], redis.call('TIME')[2] .. math.random() .. table.concat(order))";
+
     private static final int SEEDS = Integer.getInteger("huck.storm.seeds", 20);
 
     /** With expiry, eviction and scripts. */
     @Test
     void everyNodeHasTheSameDataWhateverHappens() {
+        mixed(CloneMachine::new)
+                .seeds(SEEDS)
+                .from(Long.getLong("huck.storm.from", 1))
+                .run();
+    }
+
+    private static Storm mixed(Supplier<Machine> machines) {
         Map<RandomGenerator, RandomCommands> ofClients = new WeakHashMap<>();
-        Storm.of(CloneMachine::new)
+        return Storm.of(machines)
                 .commands(random -> command(
                         random,
                         ofClients.computeIfAbsent(
@@ -52,10 +63,7 @@ class CloneStormTest {
                                         "2",
                                         "3",
                                         "100"))))
-                .comparingStatesEvery(200)
-                .seeds(SEEDS)
-                .from(Long.getLong("huck.storm.from", 1))
-                .run();
+                .comparingStatesEvery(200);
     }
 
     @Test
@@ -64,6 +72,18 @@ class CloneStormTest {
                 .seeds(SEEDS)
                 .from(Long.getLong("huck.storm.from", 1))
                 .run();
+    }
+
+    @Test
+    void nothingIsTakenForAClientThatHasLeft() {
+        leaving(CloneMachine::new)
+                .seeds(SEEDS)
+                .from(Long.getLong("huck.storm.from", 1))
+                .run();
+    }
+
+    private static Storm leaving(Supplier<Machine> machines) {
+        return Storm.of(machines).comparingStatesEvery(0).programs(random -> List.of(new LeavingClients()));
     }
 
     private static Storm lists(Supplier<Machine> machines) {
@@ -78,6 +98,10 @@ class CloneStormTest {
             return limit(random);
         } else if (choice < 5) {
             return InDatabase.wrap(COMMANDS, 1, commands.next());
+        } else if (choice == 9) {
+            return Command.of("EVAL", UNCERTAIN, 1, "uncertain");
+        } else if (choice == 10) {
+            return Command.of("PSETEX", "a", random.nextInt(1, 200), 0);
         } else if (choice > 8) {
             return commands.next();
         }
@@ -103,28 +127,21 @@ class CloneStormTest {
 
     @Test
     void expiryByEachNodesOwnClockIsFound() {
-        assertNodesDiffer(
-                PlantedClone.expiresByItsOwnClock(),
-                random -> random.nextBoolean() ? Command.of("PSETEX", "k", 50, 0) : Command.of("INCR", "k"));
+        assertNodesDiffer(PlantedClone.expiresByItsOwnClock());
     }
 
     @Test
     void aScriptThatReadsEachNodesOwnTimeIsFound() {
-        assertNodesDiffer(
-                PlantedClone.showsScriptsItsOwnClock(),
-                random -> Command.of("EVAL", "redis.call('SET', 'k', redis.call('TIME')[2])", 0));
+        assertNodesDiffer(PlantedClone.showsScriptsItsOwnClock());
     }
 
     @Test
     void evictionThatEachNodeDecidesAloneIsFound() {
-        assertNodesDiffer(
-                PlantedClone.evictsWhatItLikes(),
-                random -> random.nextInt(10) == 0 ? limit(random) : Command.of("SET", "k" + random.nextInt(100), "v"));
+        assertNodesDiffer(PlantedClone.evictsWhatItLikes());
     }
 
-    private static void assertNodesDiffer(Supplier<Machine> planted, Function<RandomGenerator, Command> commands) {
-        StormFailure found = assertThrows(
-                StormFailure.class, Storm.of(planted).commands(commands).seeds(20)::run);
+    private static void assertNodesDiffer(Supplier<Machine> planted) {
+        StormFailure found = assertThrows(StormFailure.class, mixed(planted).seeds(20)::run);
         assertTrue(found.getMessage().matches("(?s).*(replicas agree|diverge).*"), found.getMessage());
     }
 
@@ -133,5 +150,13 @@ class CloneStormTest {
         StormFailure found = assertThrows(
                 StormFailure.class, lists(PlantedClone.losesWhatItWaitedFor()).seeds(20)::run);
         assertTrue(found.getMessage().contains("not linearizable"), found.getMessage());
+    }
+
+    @Test
+    void anElementThatIsLostWithItsClientIsFound() {
+        StormFailure found = assertThrows(
+                StormFailure.class,
+                leaving(PlantedClone.servesClientsThatHaveLeft()).seeds(20)::run);
+        assertTrue(found.getMessage().contains("taken for a client that had left"), found.getMessage());
     }
 }

@@ -30,7 +30,8 @@ final class ListClients implements StormProgram {
         PUSH_BOTH,
         POP,
         POP_DONE,
-        WAIT_AND_MOVE
+        WAIT_AND_MOVE,
+        WAIT_AND_POP
     }
 
     private record Call(Kind kind, char element) {}
@@ -72,6 +73,7 @@ final class ListClients implements StormProgram {
             case POP -> Command.of("LPOP", todo);
             case POP_DONE -> Command.of("LPOP", done);
             case WAIT_AND_MOVE -> Command.of("BLMOVE", todo, done, "LEFT", "RIGHT", "0.3");
+            case WAIT_AND_POP -> Command.of("BLPOP", done, "0.3");
         };
     }
 
@@ -138,6 +140,9 @@ final class ListClients implements StormProgram {
                 case PUSH_BOTH -> new Lists(todo + call.element, done + call.element);
                 case POP -> replying(first(todo), output, new Lists(rest(todo), done));
                 case POP_DONE -> replying(first(done), output, new Lists(todo, rest(done)));
+                // A storm does not show what is in an array.
+                case WAIT_AND_POP ->
+                    output == null || output.equals(NIL) == done.isEmpty() ? new Lists(todo, rest(done)) : null;
                 case WAIT_AND_MOVE ->
                     replying(first(todo), output, new Lists(rest(todo), todo.isEmpty() ? done : done + first(todo)));
             };

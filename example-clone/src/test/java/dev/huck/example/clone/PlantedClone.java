@@ -2,6 +2,7 @@ package dev.huck.example.clone;
 
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.api.WriteHandler;
@@ -10,7 +11,6 @@ import java.lang.reflect.Proxy;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
-import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
 /** Clones with a bug in their writes. Each instance has a number, from which it gets a clock or random numbers of its own. */
@@ -20,7 +20,7 @@ final class PlantedClone {
     private PlantedClone() {}
 
     static Supplier<Machine> expiresByItsOwnClock() {
-        return planted(node -> handler -> (context, command, reply) -> handler.run(
+        return planted((node, commands) -> handler -> (context, command, reply) -> handler.run(
                 with(
                         WriteContext.class,
                         context,
@@ -31,7 +31,7 @@ final class PlantedClone {
     }
 
     static Supplier<Machine> showsScriptsItsOwnClock() {
-        return planted(node -> handler -> (context, command, reply) -> handler.run(
+        return planted((node, commands) -> handler -> (context, command, reply) -> handler.run(
                 with(
                         WriteContext.class,
                         context,
@@ -47,19 +47,36 @@ final class PlantedClone {
     }
 
     static Supplier<Machine> evictsWhatItLikes() {
-        return planted(node -> {
+        return planted((node, commands) -> {
             SplittableRandom own = new SplittableRandom(node);
             return handler -> (context, command, reply) ->
                     handler.run(with(WriteContext.class, context, "random", (real, none) -> own), command, reply);
         });
     }
 
-    /** As if the client had left: the element is taken, and the reply is that the time was over. */
+    /** The element is taken, and the reply is that the time was over. */
     static Supplier<Machine> losesWhatItWaitedFor() {
-        return planted(node -> handler -> (context, command, reply) -> {
+        return planted((node, commands) -> handler -> (context, command, reply) -> {
             handler.run(context, command, context.hasWaited() ? new RecordedReply() : reply);
             if (context.hasWaited()) {
                 reply.nil();
+            }
+        });
+    }
+
+    /** Keeps its own note of who waits, and so does not hear when a client leaves: the next element is taken for it. */
+    static Supplier<Machine> servesClientsThatHaveLeft() {
+        return planted((node, commands) -> handler -> (context, command, reply) -> {
+            handler.run(context, command, reply);
+            if (command.name().equals("blpop")) {
+                Command note = Command.of(context.hasWaited() ? "SREM" : "SADD", "waiting", command.bytes(0));
+                commands.run(context, note, new RecordedReply());
+            } else if (command.name().equals("rpush")) {
+                RecordedReply noted = new RecordedReply();
+                commands.run(context, Command.of("SREM", "waiting", command.bytes(0)), noted);
+                if (noted.result().asLong() == 1) {
+                    commands.run(context, Command.of("LPOP", command.bytes(0)), new RecordedReply());
+                }
             }
         });
     }
@@ -68,11 +85,12 @@ final class PlantedClone {
         WriteHandler in(WriteHandler handler);
     }
 
-    private static Supplier<Machine> planted(LongFunction<Bug> bugs) {
+    private static Supplier<Machine> planted(BiFunction<Long, CommandTable, Bug> bugs) {
         AtomicLong instances = new AtomicLong();
         return () -> {
-            Bug bug = bugs.apply(instances.incrementAndGet());
-            return with(Machine.class, new CloneMachine(), "command", (machine, arguments) -> {
+            CloneMachine clone = new CloneMachine();
+            Bug bug = bugs.apply(instances.incrementAndGet(), clone.commands());
+            return with(Machine.class, clone, "command", (machine, arguments) -> {
                 machine.command(with(bug, (Applier) arguments[0]), (Command) arguments[1]);
                 return null;
             });

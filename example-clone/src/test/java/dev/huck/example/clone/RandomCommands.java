@@ -86,6 +86,14 @@ final class RandomCommands {
         "return ="
     };
 
+    private static final String[] LIBRARIES = {
+        "#!lua name=one\nredis.register_function('f', function(keys, args) return redis.call('APPEND', keys[1], #args) end)",
+        "#!lua name=one\nredis.register_function('f', function(keys, args) return {keys, args} end)",
+        "#!lua name=two\nredis.register_function{function_name = 'g', flags = {'no-writes'},"
+                + " callback = function(keys) return redis.pcall('TYPE', keys[1]) end}",
+        "#!lua name=two\nredis.register_function('f', function() end)"
+    };
+
     private final List<CommandSpec> specs;
     private final RandomGenerator random;
     private final String[] times;
@@ -138,6 +146,14 @@ final class RandomCommands {
         }
         if (spec.group().equals("stream") || spec.group().equals("geo")) {
             return nextOfStreamsOrPlaces();
+        }
+        if (spec.name().matches("fcall.*|evalsha.*") && random.nextInt(4) == 0) {
+            return switch (random.nextInt(6)) {
+                case 0 -> Command.of("FUNCTION", "DELETE", any("one", "two"));
+                case 1 -> Command.of("SCRIPT", "LOAD", any(SCRIPTS));
+                case 2 -> Command.of("FUNCTION", "LOAD", any(LIBRARIES));
+                default -> Command.of("FUNCTION", "LOAD", "REPLACE", any(LIBRARIES));
+            };
         }
         // Else there would never be much data, and only few differences between commands that find none.
         boolean isRare = spec.name().startsWith("flush")

@@ -1,0 +1,85 @@
+package dev.huck.example.clone;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Transactions and {@code WAIT} while nodes die or stand still. */
+@Tag("long")
+class TransactionsIT {
+    @TempDir
+    Path folder;
+
+    @Test
+    void transactionThatWasBegunUnderOneLeaderEndsUnderTheNext() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.steady(folder).grow(3)) {
+            NodeProcess leader = cluster.awaitLeader();
+            List<NodeProcess> others = cluster.others(leader);
+            awaitTransactions(others.get(0));
+            try (Wire untouched = new Wire(others.get(0).port());
+                    Wire overtaken = new Wire(others.get(1).port())) {
+                queue(untouched, "a");
+                queue(overtaken, "b");
+                leader.kill();
+                NodeProcess next = cluster.awaitLeader();
+                assertEquals("OK", next.ask("SET", "b", "10"));
+
+                assertEquals(List.of(1L, 1L), untouched.call("EXEC"));
+                assertNull(overtaken.call("EXEC"));
+                assertEquals(List.of("1", "10", "1"), next.ask("MGET", "a", "b", "both"));
+            }
+        }
+    }
+
+    @Test
+    void withoutEnoughNodesWaitWaitsAndExecSaysThatItsOutcomeIsUnknown() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.steady(folder).grow(3)) {
+            NodeProcess leader = cluster.awaitLeader();
+            List<NodeProcess> others = cluster.others(leader);
+            awaitTransactions(leader);
+            try (Wire client = new Wire(leader.port())) {
+                others.get(0).pause();
+                assertEquals("OK", client.call("SET", "k", "v"));
+                assertEquals(1L, client.call("WAIT", 2, 100));
+                client.send("WAIT", 2, 0);
+                others.get(0).resume();
+                assertEquals(2L, client.receive());
+
+                queue(client, "a");
+                for (NodeProcess other : others) {
+                    other.pause();
+                }
+                Object reply = client.call("EXEC");
+                assertTrue(
+                        reply instanceof Wire.Failure failure
+                                && failure.message().startsWith("UNKNOWN"),
+                        "" + reply);
+            }
+            for (NodeProcess other : others) {
+                other.resume();
+            }
+            List<?> both = ClusterProcesses.await(
+                    "a read", () -> leader.ask("MGET", "a", "both") instanceof List<?> values ? values : null);
+            assertEquals(both.get(0), both.get(1), "all of it or nothing");
+        }
+    }
+
+    /** They are there once the leader has heard that all members know them. */
+    private static void awaitTransactions(NodeProcess node) throws Exception {
+        ClusterProcesses.await("a newer command", () -> node.ask("RPUSH", "list", 1) instanceof Long ? node : null);
+    }
+
+    private static void queue(Wire client, String key) throws IOException {
+        assertEquals("OK", client.call("WATCH", key));
+        assertEquals("OK", client.call("MULTI"));
+        assertEquals("QUEUED", client.call("INCR", key));
+        assertEquals("QUEUED", client.call("INCR", "both"));
+    }
+}
