@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,11 @@ class FollowIT {
 
     /** How many rounds of writes the source has acknowledged. */
     private final AtomicLong rounds = new AtomicLong();
+
+    @BeforeEach
+    void needsRedis() {
+        Programs.require("redis-server");
+    }
 
     private Tool follow(RedisServer redis, NodeProcess node, String... more) throws IOException {
         List<Object> words = new ArrayList<>(List.of(CLONE, "follow", "redis://127.0.0.1:" + redis.port()));

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,11 +23,20 @@ class ImportIT {
     @TempDir
     Path folder;
 
+    @BeforeEach
+    void needsRedis() {
+        Programs.require("redis-server");
+    }
+
     /** What a redis-server has that is started with a node's dump. */
     static List<String> digestOfDump(Path folder, NodeProcess node) throws Exception {
+        return digestOfDump("redis-server", folder, node);
+    }
+
+    static List<String> digestOfDump(String program, Path folder, NodeProcess node) throws Exception {
         Path other = Files.createTempDirectory(folder, "redis");
         new Tool(folder, "redis-cli", "-p", node.port(), "--rdb", other.resolve("dump.rdb")).ends(0, "success");
-        try (RedisServer redis = new RedisServer(other, "--sanitize-dump-payload", "yes")) {
+        try (RedisServer redis = new RedisServer(program, other, "--sanitize-dump-payload", "yes")) {
             return RedisData.digest(redis);
         }
     }
@@ -132,6 +142,32 @@ class ImportIT {
             String append =
                     "redis-cli --tls --cacert " + cert + " -a huck-secret -p " + node.port() + " APPEND k 234567";
             new Tool(folder, Map.of(), append.split(" ")).ends(0, "7");
+            String dump = append.replace("APPEND k 234567", "--rdb " + folder.resolve("out.rdb"));
+            new Tool(folder, Map.of(), dump.split(" ")).ends(0, "success");
+        }
+    }
+
+    @Test
+    void switchesWithTheRightsThatTheManualNames() throws Exception {
+        try (RedisServer redis = new RedisServer(folder);
+                ClusterProcesses cluster = new ClusterProcesses(folder)) {
+            NodeProcess node = cluster.add();
+            cluster.awaitLeader();
+            ask(redis, "SET", "k", "v");
+            ask(redis, "CONFIG", "SET", "requirepass", "old");
+            ask(redis, "ACL", "SETUSER", "default", "-@all", "+ping", "+info", "+replconf", "+psync", "+config");
+            Object[] user = {"ACL", "SETUSER", "mover", "on", ">new", "+ping", "+import", "+raftpeers"};
+            ClusterProcesses.await("a user", () -> "OK".equals(node.ask(user)) ? node : null);
+            String follow = CLONE + " follow " + redis.port() + " --to redis://mover@" + node.address();
+            Map<String, String> passwords = Map.of("HUCK_FROM_PASSWORD", "old", "HUCK_TO_PASSWORD", "new");
+
+            new Tool(folder, Map.of("HUCK_TO_PASSWORD", "new"), follow.split(" ")).ends(1, "HUCK_FROM_PASSWORD");
+            try (Tool following = new Tool(folder, passwords, follow.split(" "))) {
+                following.awaitText("up to date");
+                new Tool(folder, passwords, (follow + " --switch").split(" ")).ends(0, "switched");
+                following.ends(0, "no longer follows");
+            }
+            assertEquals(2L, node.ask("APPEND", "k", "2"));
         }
     }
 }

@@ -10,8 +10,9 @@ public final class Programs {
 
     public static boolean exists(String name) {
         String path = System.getenv().getOrDefault("PATH", "");
+        // A whole path stays as it is.
         for (String folder : path.split(java.io.File.pathSeparator)) {
-            if (!folder.isEmpty() && Files.isExecutable(Path.of(folder, name))) {
+            if (!folder.isEmpty() && Files.isExecutable(Path.of(folder).resolve(name))) {
                 return true;
             }
         }

@@ -49,6 +49,9 @@ class RdbFileTest {
         assertEquals(
                 "Huck can't keep a hash whose fields expire (key 'h' of database 2)",
                 refusal("'REDIS0012' fe 02 18 01'h'"));
+        assertTrue(refusal("'REDIS0014' 1c 01'a'").contains("can't keep an array"));
+        assertTrue(refusal("'REDIS0014' 1b 01's' 00 00 0000 0000 0000 00 01 01'g' 0000 00 00 00 01")
+                .contains("XNACK"));
         assertTrue(refusal("'REDIS0099'").contains("format 99"));
         assertTrue(refusal("'*2 $6 SELECT'").contains("does not begin as a dump"));
     }

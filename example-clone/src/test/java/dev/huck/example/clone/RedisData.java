@@ -59,7 +59,8 @@ final class RedisData {
     /** What {@code DEBUG DIGEST} leaves out: deadlines, and all of a stream but its entries. */
     private static final String REST =
             """
-            local own = {['radix-tree-keys'] = 1, ['radix-tree-nodes'] = 1, ['seen-time'] = 1, ['entries'] = 1}
+            local own = {['radix-tree-keys'] = 1, ['radix-tree-nodes'] = 1, ['seen-time'] = 1, ['entries'] = 1,
+              ['active-time'] = 1, ['pids-tracked'] = 1, ['iids-tracked'] = 1, ['iids-added'] = 1, ['iids-duplicates'] = 1}
             local function flat(reply)
               if type(reply) ~= 'table' then return tostring(reply) end
               local words = {}

@@ -24,8 +24,13 @@ final class RedisServer implements AutoCloseable {
 
     /** Starts one with its files in a folder, and waits until it has loaded them. */
     RedisServer(Path folder, String... options) throws Exception {
-        List<String> words = new ArrayList<>(List.of(
-                "redis-server", "--port", "" + port, "--bind", "127.0.0.1", "--save", "", "--dir", "" + folder));
+        this("redis-server", folder, options);
+    }
+
+    /** The same with another program. */
+    RedisServer(String program, Path folder, String... options) throws Exception {
+        List<String> words = new ArrayList<>(
+                List.of(program, "--port", "" + port, "--bind", "127.0.0.1", "--save", "", "--dir", "" + folder));
         words.addAll(List.of("--enable-debug-command", "local", "--repl-diskless-sync-delay", "0"));
         words.addAll(List.of(options));
         process = new ProcessBuilder(words)

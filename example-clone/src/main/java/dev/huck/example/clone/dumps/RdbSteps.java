@@ -151,6 +151,11 @@ final class RdbSteps {
         public void publish(byte[] channel, byte[] message) {
             write.publish(channel, message);
         }
+
+        @Override
+        public void publishToShard(byte[] channel, byte[] message, Reply reply) {
+            write.publishToShard(channel, message, reply);
+        }
     }
 
     /** A reply of which only an error counts. */

@@ -122,39 +122,12 @@ final class Replica implements Link.Receiver {
             case "multi" -> transaction = commands;
             case "exec" -> transaction = null;
             case "select" -> database = RdbFile.database(command.integer(0));
-            case "ping", "replconf", "spublish" -> {}
-            case "xadd", "xtrim" -> commands.add(new Addressed(database, withoutLimit(command)));
-            default -> commands.add(new Addressed(database, command));
+            case "ping", "replconf" -> {}
+            default -> Translation.of(command).forEach(same -> commands.add(new Addressed(database, same)));
         }
         if (transaction == null) {
             add(commands, history, offset);
         }
-    }
-
-    /**
-     * Redis turns trimming with {@code ~} into the exact trimming that it has done, but leaves {@code LIMIT} in the command. Its replicas
-     * ignore that; from a client it is an error.
-     */
-    private static Command withoutLimit(Command trimming) {
-        List<byte[]> words = new ArrayList<>();
-        for (int i = 0; i < trimming.count(); i++) {
-            words.add(trimming.bytes(i));
-        }
-        int at = 1;
-        while (at + 1 < trimming.count()) {
-            if (trimming.is(at, "limit")) {
-                int shift = trimming.count() - words.size(); // It may be given more than once.
-                words.subList(at - shift, at - shift + 2).clear();
-                at += 2;
-            } else if (trimming.is(at, "maxlen") || trimming.is(at, "minid")) {
-                at += trimming.is(at + 1, "=") || trimming.is(at + 1, "~") ? 3 : 2;
-            } else if (trimming.is(at, "nomkstream")) {
-                at++;
-            } else {
-                break; // The ID; a field may have any name.
-            }
-        }
-        return words.size() == trimming.count() ? trimming : Command.of(trimming.name(), words.toArray());
     }
 
     private void add(List<Addressed> commands, String history, long offset) throws IOException {

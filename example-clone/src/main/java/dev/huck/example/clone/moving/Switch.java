@@ -81,7 +81,9 @@ final class Switch {
             Position position = status.position();
             if (!status.isImporting()) {
                 throw new Failure("the cluster follows no Redis: run follow first, without --switch or --finish");
-            } else if (position == null || !status.failure().isEmpty()) {
+            } else if (!status.failure().isEmpty()) {
+                throw new Failure(status.failure() + "; run follow again with --replace");
+            } else if (position == null) {
                 throw new Failure("the cluster's copy is not complete: wait until follow says that it is up to date");
             } else if (!info.mayHave(position)) {
                 throw new Failure("the cluster follows another Redis than " + source + ", or that has restarted");

@@ -17,8 +17,8 @@ public final class RdbFile {
 
     private static final Pattern HEADER = Pattern.compile("(?:REDIS|VALKEY)(\\d+)");
     private static final int HEADER_LENGTH = 9;
-    /** The version of Redis 7.4. */
-    private static final int NEWEST = 12;
+    /** The version of Redis 8.8. */
+    private static final int NEWEST = 14;
     /** The version of Valkey 9. */
     private static final int VALKEY = 80;
 
@@ -98,7 +98,7 @@ public final class RdbFile {
         int version = Integer.parseInt(header.group(1));
         if (!isKnown(version)) {
             throw RdbException.unsupported(
-                    "a dump of format " + version + ": it reads those of Redis up to 7.4 and of Valkey up to 9");
+                    "a dump of format " + version + ": it reads those of Redis up to 8.8 and of Valkey up to 9");
         }
         return version;
     }

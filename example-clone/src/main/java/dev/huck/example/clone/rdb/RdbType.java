@@ -27,6 +27,9 @@ public final class RdbType {
     static final int FIRST_EXPIRING_HASH = 22;
 
     static final int LAST_EXPIRING_HASH = 25;
+    static final int STREAM_OF_8_6 = 26;
+    static final int STREAM_OF_8_8 = 27;
+    static final int ARRAY = 28;
 
     /** Not a value: a library of functions. */
     public static final int LIBRARY = 245;

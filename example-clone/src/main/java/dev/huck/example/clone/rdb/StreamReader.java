@@ -54,7 +54,25 @@ final class StreamReader {
         for (long left = in.count(); left > 0; left--) {
             groups.add(group(name(names), last));
         }
+        if (type >= RdbType.STREAM_OF_8_6) {
+            skipProducers();
+        }
         return new StreamData(entries, last, maxDeleted, added, groups);
+    }
+
+    /** What {@code XADD IDMP} remembers in order to drop repetitions. No command of 7.0 uses it. */
+    private void skipProducers() throws IOException {
+        in.number(); // For how long,
+        in.number(); // and how many.
+        for (long producers = in.count(); producers > 0; producers--) {
+            in.counted(in.string());
+            for (long left = in.count(); left > 0; left--) {
+                in.counted(in.string());
+                id();
+            }
+        }
+        in.number(); // How many were added,
+        in.number(); // and dropped.
     }
 
     private EntryId newest() {
@@ -115,6 +133,9 @@ final class StreamReader {
         for (long left = in.count(); left > 0; left--) {
             consumers.add(consumer(name(names), unowned));
         }
+        if (type >= RdbType.STREAM_OF_8_8 && in.count() > 0) {
+            throw RdbException.unsupported("entries that XNACK has released: claim or acknowledge them first");
+        }
         check(unowned.isEmpty());
         return new Group(name, last, read, consumers);
     }
@@ -130,7 +151,7 @@ final class StreamReader {
 
     private Consumer consumer(byte[] name, Map<EntryId, Pending> unowned) throws IOException {
         long seen = in.littleEndian(Long.BYTES);
-        if (type == RdbType.STREAM_OF_7_2) {
+        if (type >= RdbType.STREAM_OF_7_2) {
             in.littleEndian(Long.BYTES); // When it last got an entry, which no command of 7.0 shows.
         }
         List<Pending> own = new ArrayList<>();

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
-/** Reads a value in any encoding of Redis 2.6 to 7.4 and of Valkey, and passes it on element by element. */
+/** Reads a value in any encoding of Redis 2.6 to 8.8 and of Valkey, and passes it on element by element. */
 final class ValueReader {
     /** A node of a list is one long element, or a listpack. */
     private static final int PLAIN_NODE = 1;
@@ -48,9 +48,13 @@ final class ValueReader {
             case RdbType.ZSET_WITH_TEXT -> repeat(() -> sink.scored(string(), textScore()));
             case RdbType.ZSET_ZIPLIST -> sortedSet(new Ziplist(in.string()));
             case RdbType.ZSET_LISTPACK -> sortedSet(new Listpack(in.string()));
-            case RdbType.STREAM_OF_5_0, RdbType.STREAM, RdbType.STREAM_OF_7_2 ->
-                sink.stream(new StreamReader(in, type).read());
+            case RdbType.STREAM_OF_5_0,
+                    RdbType.STREAM,
+                    RdbType.STREAM_OF_7_2,
+                    RdbType.STREAM_OF_8_6,
+                    RdbType.STREAM_OF_8_8 -> sink.stream(new StreamReader(in, type).read());
             case RdbType.OLD_MODULE, RdbType.MODULE -> throw module(in);
+            case RdbType.ARRAY -> throw RdbException.unsupported("an array");
             default ->
                 throw type >= RdbType.FIRST_EXPIRING_HASH && type <= RdbType.LAST_EXPIRING_HASH
                         ? RdbException.unsupported("a hash whose fields expire")

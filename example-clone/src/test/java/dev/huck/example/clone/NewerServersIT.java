@@ -1,0 +1,107 @@
+package dev.huck.example.clone;
+
+import static dev.huck.example.clone.RedisData.ask;
+import static dev.huck.example.clone.Tool.CLONE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.raft.api.Command;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** {@code follow} at Valkey and at later versions of Redis. {@code NEWER_SERVERS} lists their programs, as {@code PATH} lists folders. */
+@Tag("long")
+class NewerServersIT {
+    /** These leave something in a dump that 7.0 does not have. */
+    private static final String BEFORE =
+            """
+            XADD once IDMP producer first * f v
+            XGROUP CREATE once g 0
+            """;
+
+    /** Each server knows only some of these, and sends others to its replicas in a form that 7.0 lacks. */
+    private static final String AFTER =
+            """
+            SET k a
+            SET k b IFEQ a
+            SET k ifeq IFEQ b GET KEEPTTL
+            SET k c IFNE nothing
+            SET gone a
+            DELIFEQ gone a
+            DELEX gone IFEQ a
+            MSETEX 2 one 1 nx 2 NX EX 100000
+            MSETEX 2 one 3 nx 4 XX KEEPTTL
+            MSETEX 1 plain 5
+            HSET h a 1 b 2 c 3
+            HGETDEL h FIELDS 2 a nothing
+            HSETEX h FNX FIELDS 2 fields 4 e 5
+            HINCRBYFLOAT h b 0.5
+            XADD stream KEEPREF MAXLEN 2000 * keepref v
+            XTRIM stream MAXLEN 1000 KEEPREF
+            XREADGROUP GROUP workers c COUNT 2 STREAMS stream >
+            XAUTOCLAIM stream workers d 0 0
+            SPOP set 5
+            HSETEX h FIELDS 1 g 6 KEEPTTL
+            XADD once IDMP producer second * f v
+            XADD once IDMP producer second * f v
+            XADD once IDMPAUTO producer * f w
+            XDELEX stream IDS 2 900-0 900-1 KEEPREF
+            """;
+
+    @TempDir
+    Path folder;
+
+    static List<String> programs() {
+        return List.of(
+                System.getenv().getOrDefault("NEWER_SERVERS", "valkey-server").split(File.pathSeparator));
+    }
+
+    @ParameterizedTest
+    @MethodSource("programs")
+    void everyKeyIsEqualAfterTheSwitch(String program) throws Exception {
+        Programs.require(program);
+        try (RedisServer source = new RedisServer(program, folder);
+                ClusterProcesses cluster = new ClusterProcesses(folder)) {
+            NodeProcess node = cluster.add();
+            RedisData.fill(source, 500);
+            sendAll(source, BEFORE);
+            cluster.awaitLeader();
+            try (Tool following = new Tool(folder, CLONE, "follow", source.port(), "--to", node.port());
+                    Wire subscriber = new Wire(node.port())) {
+                following.awaitText("up to date");
+                subscriber.call("SSUBSCRIBE", "news");
+                int refused = sendAll(source, AFTER);
+                assertTrue(refused < AFTER.lines().count() / 2, refused + " commands were refused");
+                ask(source, "SPUBLISH", "news", "moved");
+                new Tool(folder, CLONE, "follow", source.port(), "--to", node.port(), "--switch").ends(0, "switched");
+                following.ends(0, "no longer follows");
+                assertEquals(List.of("smessage", "news", "moved"), subscriber.receive());
+            }
+            ask(source, "CONFIG", "SET", "min-replicas-to-write", 0);
+            // Redis 7.0 and newer servers pack an element of 16,378 bytes in different ways. Huck reads both, and
+            // writes the first.
+            try (Wire wire = new Wire(source.port())) {
+                assertEquals(wire.call("XRANGE", "long", "-", "+"), node.ask("XRANGE", "long", "-", "+"));
+                assertEquals(List.of(1L, 1L), List.of(wire.call("DEL", "long"), node.ask("DEL", "long")));
+            }
+            assertEquals(RedisData.digest(source), ImportIT.digestOfDump(program, folder, node));
+        }
+    }
+
+    /** Returns how many were refused. */
+    private static int sendAll(RedisServer source, String lines) throws Exception {
+        int refused = 0;
+        for (String line : lines.lines().toList()) {
+            String[] words = line.split(" ", -1);
+            Command command = Command.of(words[0], (Object[]) Arrays.copyOfRange(words, 1, words.length));
+            refused += source.ask(command).result().isError() ? 1 : 0;
+        }
+        return refused;
+    }
+}
