@@ -33,6 +33,14 @@ public interface Replicator {
     /** @return whether this node leads, as far as it knows */
     boolean leads();
 
+    /**
+     * Whether this node leads, and in a given term.
+     *
+     * @param term that of an entry that was applied
+     * @return true if so, as far as it knows
+     */
+    boolean leadsIn(long term);
+
     /** @return whether this node will see how the writes end that it has proposed itself and that wait for others */
     default boolean isServed() {
         return leads();

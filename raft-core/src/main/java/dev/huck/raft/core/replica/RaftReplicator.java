@@ -50,6 +50,12 @@ final class RaftReplicator implements Replicator {
     }
 
     @Override
+    public boolean leadsIn(long term) {
+        View seen = loop.view();
+        return seen.role() == Role.LEADER && seen.term() == term;
+    }
+
+    @Override
     public boolean forwards() {
         return group.host.options().forward() && loop.view().role() != Role.LEADER;
     }

@@ -184,6 +184,7 @@ final class EntryRunner {
         changed.run();
         rebuild.applied(entry.index());
         wakeups.applied(entry.index());
+        answers.waiting().sweepLater();
     }
 
     private void outcomeUnknown(@Nullable Request @Nullable [] operations, long index) {

@@ -8,6 +8,7 @@ import dev.huck.raft.core.machine.MachineState;
 import dev.huck.raft.core.session.CommandId;
 import dev.huck.raft.core.session.WaitingCommand;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +47,8 @@ final class WaitingWrites {
     private static final long UNSERVED_NANOS = 5_000_000_000L;
 
     private static final long LOOK_NANOS = 1_000_000_000L;
+    /** By then, most commands whose clients have just left are cancelled. */
+    private static final long SWEEP_NANOS = 100_000_000L;
 
     private final MachineState state;
     private final Replicator replicator;
@@ -57,7 +60,11 @@ final class WaitingWrites {
     private final Consumer<Operation> released;
     private final Map<CommandId, Operation> here = new HashMap<>();
     private final Map<CommandId, Operation> atLeader = new HashMap<>();
+    /** Those that a sweep has found. */
+    private final Set<CommandId> cancelling = new HashSet<>();
+
     private boolean isLooking;
+    private boolean isSweeping;
     /** When this node was last served, as far as that was looked at. */
     private long servedAt;
 
@@ -163,6 +170,30 @@ final class WaitingWrites {
     /** The machine instance was replaced. Commands that waited may have been answered in what it was restored from. */
     void restarted() {
         end(id -> id.index() <= state.index() && !state.waiting().contains(id), failing(ANSWERED_ELSEWHERE));
+        sweepLater();
+    }
+
+    /**
+     * Called after each entry. At the leader, each command that waits belongs to a connection, of a client or of a follower. One that
+     * does not would take what nobody gets: its client was told {@code UNKNOWN}, say, and the command was committed after all.
+     */
+    void sweepLater() {
+        if (!isSweeping && state.waiting().size() > here.size() && replicator.leadsIn(state.term())) {
+            isSweeping = true;
+            timers.schedule(SWEEP_NANOS, () -> stage.accept(this::sweep));
+        }
+    }
+
+    private void sweep() {
+        isSweeping = false;
+        if (state.suspect() == null && replicator.leadsIn(state.term())) {
+            cancelling.removeIf(id -> !state.waiting().contains(id));
+            for (WaitingCommand command : state.waiting().capture()) {
+                if (!here.containsKey(command.id()) && cancelling.add(command.id())) {
+                    timekeeper.propose(EngineCommands.cancel(command.id()));
+                }
+            }
+        }
     }
 
     /**

@@ -16,6 +16,7 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.api.Snapshot;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.core.machine.EngineCommands;
+import dev.huck.raft.core.replica.Requests;
 import dev.huck.raft.core.reply.ReplyBytes;
 import dev.huck.raft.core.session.CommandId;
 import dev.huck.raft.core.testing.MemoryDisk;
@@ -189,6 +190,35 @@ class WaitingTest {
         assertEquals(":1", received(other.send("push b")));
         assertEquals("$b", second.received());
         assertEquals(":1 $c", received(other.send("push c", "pop 0")));
+    }
+
+    @Test
+    void oneThatIsCommittedAfterItsTimeoutTakesNothing() {
+        Guest patient = commitAfterATimeout();
+        assertEquals(":1", received(shell.connect().send("push a")));
+        assertEquals("$a", patient.received());
+    }
+
+    @Test
+    void nodeCancelsNothingOfATermInWhichItDoesNotLead() {
+        shell.loop.leadsSince = Long.MAX_VALUE;
+        Guest patient = commitAfterATimeout();
+        assertEquals(":1", received(shell.connect().send("push a")));
+        assertEquals("", patient.received());
+    }
+
+    /** Returns a client that waits after the one that has timed out. */
+    private Guest commitAfterATimeout() {
+        Guest late = shell.connect().send("pop 0");
+        shell.stage.run();
+        shell.machines.fail(List.of(shell.loop.take()), Requests.UNKNOWN);
+        assertTrue(received(late).startsWith("-UNKNOWN"));
+        shell.commit("pop 0");
+        Guest patient = shell.connect().send("pop 0");
+        assertEquals("", received(patient));
+        pass(200_000_000);
+        assertEquals("", received(patient));
+        return patient;
     }
 
     @Test

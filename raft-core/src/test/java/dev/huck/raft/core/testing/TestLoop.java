@@ -42,6 +42,8 @@ public final class TestLoop implements Replicator, Cluster {
 
     public boolean leaseValid = true;
     public boolean forwards;
+    /** The first term in which it leads, unless it forwards. */
+    public long leadsSince;
     /** What a roll call finds, and how many there were. */
     public CompletableFuture<List<Map.Entry<String, String>>> states = CompletableFuture.completedFuture(
             List.of(Map.entry("127.0.0.1:7481", "Leader"), Map.entry("127.0.0.1:7482", "Follower")));
@@ -88,6 +90,11 @@ public final class TestLoop implements Replicator, Cluster {
     @Override
     public boolean leads() {
         return !forwards;
+    }
+
+    @Override
+    public boolean leadsIn(long term) {
+        return leads() && term >= leadsSince;
     }
 
     @Override

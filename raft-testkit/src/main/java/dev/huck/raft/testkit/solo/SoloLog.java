@@ -108,6 +108,11 @@ final class SoloLog implements Replicator, Cluster {
     }
 
     @Override
+    public boolean leadsIn(long term) {
+        return true;
+    }
+
+    @Override
     public long leaderPatience() {
         return 0;
     }
