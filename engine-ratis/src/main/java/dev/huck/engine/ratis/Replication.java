@@ -121,12 +121,6 @@ final class Replication implements Replicator, Applier.Events {
         return parts != null && parts.ratis().leads();
     }
 
-    /** Terms only grow, so one that is read afterwards and is no later must be the one in which it leads. */
-    @Override
-    public boolean leadsIn(long term) {
-        return parts != null && parts.ratis().leads() && parts.ratis().term() == term;
-    }
-
     @Override
     public boolean isServed() {
         return parts != null && parts.ratis().leader() != null;

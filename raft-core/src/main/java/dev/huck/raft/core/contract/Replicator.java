@@ -34,12 +34,15 @@ public interface Replicator {
     boolean leads();
 
     /**
-     * Whether this node leads, and in a given term.
+     * Whether every command that waits for others came through a connection to this node, of a client or of another node. That holds
+     * for a leader to which the others forward, but not if each node proposes for itself.
      *
-     * @param term that of an entry that was applied
-     * @return true if so, as far as it knows
+     * @param term that of the last entry that was applied
+     * @return true only if this node leads in that term
      */
-    boolean leadsIn(long term);
+    default boolean answersAllWaiting(long term) {
+        return false;
+    }
 
     /** @return whether this node will see how the writes end that it has proposed itself and that wait for others */
     default boolean isServed() {

@@ -50,7 +50,7 @@ final class RaftReplicator implements Replicator {
     }
 
     @Override
-    public boolean leadsIn(long term) {
+    public boolean answersAllWaiting(long term) {
         View seen = loop.view();
         return seen.role() == Role.LEADER && seen.term() == term;
     }

@@ -239,7 +239,7 @@ public final class Answers {
     /** Sets an error as an operation's answer, unless it already has one. */
     void fail(Operation operation, String error) {
         if (operation.state == State.WAITING || operation.state == State.READY) {
-            waiting.endsAtLeader(operation);
+            waiting.fails(operation);
             dispatcher.ended(operation);
             operation.state = State.FAILED;
             operation.error = error;

@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -147,6 +146,15 @@ final class WaitingWrites {
         }
     }
 
+    /** An operation is answered with an error, although its command may go on waiting. */
+    void fails(Operation operation) {
+        endsAtLeader(operation);
+        if (operation.waiting != null && here.remove(operation.waiting, operation)) {
+            operation.replies.waiting = null;
+            sweepLater();
+        }
+    }
+
     /** A write that was released is about to be sent again. */
     void startsAgain(Operation write) {
         endsAtLeader(write);
@@ -164,6 +172,7 @@ final class WaitingWrites {
         if (!id.equals(operation.replies.left)) { // It began to wait only after its client had left.
             timekeeper.propose(EngineCommands.cancel(id));
         }
+        sweepLater(); // Until now, it may have made up for one without a client.
         return true;
     }
 
@@ -174,11 +183,11 @@ final class WaitingWrites {
     }
 
     /**
-     * Called after each entry. At the leader, each command that waits belongs to a connection, of a client or of a follower. One that
+     * At the leader, each command that waits belongs to a connection, of a client or of a follower. One that
      * does not would take what nobody gets: its client was told {@code UNKNOWN}, say, and the command was committed after all.
      */
     void sweepLater() {
-        if (!isSweeping && state.waiting().size() > here.size() && replicator.leadsIn(state.term())) {
+        if (!isSweeping && state.waiting().size() > here.size() && replicator.answersAllWaiting(state.term())) {
             isSweeping = true;
             timers.schedule(SWEEP_NANOS, () -> stage.accept(this::sweep));
         }
@@ -186,7 +195,7 @@ final class WaitingWrites {
 
     private void sweep() {
         isSweeping = false;
-        if (state.suspect() == null && replicator.leadsIn(state.term())) {
+        if (state.suspect() == null && replicator.answersAllWaiting(state.term())) {
             cancelling.removeIf(id -> !state.waiting().contains(id));
             for (WaitingCommand command : state.waiting().capture()) {
                 if (!here.containsKey(command.id()) && cancelling.add(command.id())) {
@@ -238,14 +247,13 @@ final class WaitingWrites {
     }
 
     private void end(Predicate<CommandId> which, Consumer<Operation> action) {
-        here.values().removeIf(write -> {
-            boolean ends = which.test(Objects.requireNonNull(write.waiting));
-            if (ends) {
+        for (CommandId id : here.keySet().stream().filter(which).toList()) {
+            Operation write = here.remove(id);
+            if (write != null) {
                 write.replies.waiting = null;
                 action.accept(write);
             }
-            return ends;
-        });
+        }
     }
 
     /**

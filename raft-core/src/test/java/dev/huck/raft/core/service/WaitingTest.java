@@ -200,6 +200,20 @@ class WaitingTest {
     }
 
     @Test
+    void oneThatFailsWhileItWaitsTakesNothing() {
+        Guest guest = shell.connect().send("pop 0");
+        shell.stage.run();
+        Operation pop = shell.loop.take();
+        shell.commit(pop);
+        shell.stage.run();
+        shell.machines.fail(List.of(pop), Requests.UNKNOWN);
+        assertTrue(received(guest).startsWith("-UNKNOWN"));
+        pass(200_000_000);
+        assertEquals("", received(guest));
+        assertEquals(":1 :2", received(guest.send("push a", "push b")));
+    }
+
+    @Test
     void nodeCancelsNothingOfATermInWhichItDoesNotLead() {
         shell.loop.leadsSince = Long.MAX_VALUE;
         Guest patient = commitAfterATimeout();

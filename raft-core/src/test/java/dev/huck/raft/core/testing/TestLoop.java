@@ -93,7 +93,7 @@ public final class TestLoop implements Replicator, Cluster {
     }
 
     @Override
-    public boolean leadsIn(long term) {
+    public boolean answersAllWaiting(long term) {
         return leads() && term >= leadsSince;
     }
 

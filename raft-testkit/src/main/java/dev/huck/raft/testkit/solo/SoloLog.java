@@ -108,7 +108,7 @@ final class SoloLog implements Replicator, Cluster {
     }
 
     @Override
-    public boolean leadsIn(long term) {
+    public boolean answersAllWaiting(long term) {
         return true;
     }
 
