@@ -172,7 +172,8 @@ final class WaitingWrites {
         if (!id.equals(operation.replies.left)) { // It began to wait only after its client had left.
             timekeeper.propose(EngineCommands.cancel(id));
         }
-        sweepLater(); // Until now, it may have made up for one without a client.
+        // If its command was cancelled already, equal sizes may have hidden one that has no client.
+        sweepLater();
         return true;
     }
 
@@ -183,8 +184,9 @@ final class WaitingWrites {
     }
 
     /**
-     * At the leader, each command that waits belongs to a connection, of a client or of a follower. One that
-     * does not would take what nobody gets: its client was told {@code UNKNOWN}, say, and the command was committed after all.
+     * At the leader, each command that waits belongs to a connection, of a client or of a follower. One that does
+     * not would take an element for nobody, and is cancelled. That happens if it is committed after its client was told
+     * {@code UNKNOWN}.
      */
     void sweepLater() {
         if (!isSweeping && state.waiting().size() > here.size() && replicator.answersAllWaiting(state.term())) {
