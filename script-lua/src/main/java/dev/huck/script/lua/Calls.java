@@ -97,6 +97,9 @@ final class Calls {
         main.push("most");
         main.lua.lua_pushnumber(main.state, (double) MOST);
         main.lua.lua_rawset(main.state, -3);
+        main.push("long");
+        main.lua.lua_pushnumber(main.state, Collisions.LONG);
+        main.lua.lua_rawset(main.state, -3);
         main.push("tooManyCollisions");
         main.push(COLLISIONS);
         main.lua.lua_rawset(main.state, -3);
@@ -112,7 +115,7 @@ final class Calls {
             return 1;
         });
         add("compiling", stack -> {
-            stack.lua.lua_pushnumber(stack.state, (double) Source.steps(stack.bytes(1)));
+            stack.lua.lua_pushnumber(stack.state, (double) CompileCost.steps(stack.bytes(1)));
             return 1;
         });
         add("prepareSource", stack -> {
@@ -242,9 +245,8 @@ final class Calls {
             throw new CommandException("ERR the script's command is " + excess);
         }
         spent += COMMAND + length / BYTES;
-        if (spent > MOST
-                || collisions.steps()
-                        > MOST) { // The sandbox stops it soon, but it must not go on with commands until then.
+        // The sandbox stops it soon, but it must not go on with commands until then.
+        if (spent > MOST || collisions.steps() > MOST) {
             throw new CommandException("ERR the script took too many steps");
         }
         Command command = command(words, (int) length);

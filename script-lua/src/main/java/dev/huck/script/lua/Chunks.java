@@ -60,7 +60,7 @@ final class Chunks {
         if (source.length > 0 && source[0] == COMPILED) { // It could do anything.
             throw new CommandException(failure + place.substring(1) + ":1: compiled code is not accepted");
         }
-        if (Source.steps(source) > Calls.MOST) {
+        if (CompileCost.steps(source) > Calls.MOST) {
             throw new CommandException(failure + place.substring(1)
                     + ": too many conditions, or too many long strings that differ in only a few bytes:"
                     + " split the script, or pass its data as arguments");

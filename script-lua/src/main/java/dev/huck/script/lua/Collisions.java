@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
  * made again does not count as another.
  */
 final class Collisions {
-    /** Lua hashes all bytes of a shorter string. As in collisions.lua. */
+    /** Lua hashes all bytes of a shorter string. */
     static final int LONG = 32;
     /** This many comparisons count as a step. */
     static final int COMPARISONS = 8;

@@ -230,9 +230,9 @@ final class Instructions {
         int value = c(instruction);
         if (value < CONSTANT) {
             add(TEST, value, 0, 1);
-            skippable(() -> call(Helper.STORED, a(instruction), value));
+            skippable(() -> call(Helper.STORED, a(instruction), b(instruction), value));
         } else if (constants[value - CONSTANT] == Constant.NIL) {
-            call(Helper.STORED, a(instruction), value);
+            call(Helper.STORED, a(instruction), b(instruction), value);
         }
         if (b(instruction) >= CONSTANT) {
             code.add(instruction);

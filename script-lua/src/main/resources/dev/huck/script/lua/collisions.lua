@@ -3,7 +3,7 @@ local sandbox = ...
 local java = sandbox.java
 local select, type = select, type
 
-local LONG = 32 -- bytes, as in Collisions.java
+local LONG = java.long
 local HUGE = 10000 -- bytes of a string that is worth reading only once
 local FREE = 1000 -- long strings that Java is not told of, so that most scripts never call it for this
 local CALL = 100 -- what telling Java of a string adds to the size of a walk

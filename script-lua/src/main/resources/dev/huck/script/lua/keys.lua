@@ -86,7 +86,7 @@ function globals.rawset(table, key, value)
   if behind[table] then
     error("Attempt to modify a readonly table", 0)
   end
-  helpers.STORED(table, value)
+  helpers.STORED(table, key, value)
   return rawset(table, stored(key), value)
 end
 

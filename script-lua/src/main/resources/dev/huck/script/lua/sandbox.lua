@@ -14,8 +14,10 @@ local note = sandbox.collisions.made
 -- C's functions depend on the place where the node runs; a script must not.
 os.setlocale("C")
 
+local LONG = java.long -- bytes of a string of which Lua hashes only some
 local LONGEST = 32 * 1024 * 1024 -- bytes of a string
 local TOGETHER = 16 * LONGEST -- of all long strings that a script makes
+local JOINING = 40 -- steps for "..": nothing else makes strings so cheaply, and each slows down every later collection
 
 local NAN = "-nan" -- as 0/0 is written on x86-64
 
@@ -418,11 +420,12 @@ local function count(text)
     end
     need(length)
   end
-  return length < 32 and text or note(text)
+  return length < LONG and text or note(text)
 end
 
 function helpers.JOINED(value)
-  if type(value) == "string" and #value >= 32 then
+  spend(JOINING)
+  if type(value) == "string" and #value >= LONG then
     count(value)
   end
 end

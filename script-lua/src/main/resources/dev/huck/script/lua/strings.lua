@@ -6,6 +6,7 @@ local byte, char, find, format, gsub, len, lower, rep, reverse, sub, upper = str
   string.gsub, string.len, string.lower, string.rep, string.reverse, string.sub, string.upper
 local select, tonumber, tostring, type, unpack = select, tonumber, tostring, type, unpack
 
+local LONG = sandbox.java.long
 local BASES = {o = 8, u = 10, x = 16, X = 16}
 local PREFIXES = {o = "0", x = "0x", X = "0x"}
 
@@ -42,13 +43,13 @@ end
 
 function strings.sub(text, from, to)
   local part = sub(asText(text), long(from), to and long(to))
-  return #part < 32 and part or count(part)
+  return #part < LONG and part or count(part)
 end
 
 -- For the other parts, whose arguments are in order.
 function sandbox.sub(text, from, to)
   local part = sub(text, from, to)
-  return #part < 32 and part or count(part)
+  return #part < LONG and part or count(part)
 end
 
 function strings.rep(text, times)

@@ -90,6 +90,7 @@ function sandbox.walk(threads, measure, most)
       addVariables(value)
     elseif isScripts(value) then
       for number = 1, getinfo(value, "u").nups do
+        bytes = bytes + 8
         add((select(2, getupvalue(value, number))))
       end
     end

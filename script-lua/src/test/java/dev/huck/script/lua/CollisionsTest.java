@@ -40,6 +40,13 @@ class CollisionsTest extends WithEngine {
         assertEquals("5000", run("return #redis.call('records', 5000)"));
     }
 
+    /** It ends before the sandbox looks again. */
+    @Test
+    void replyThatWasCutShortIsNotReturned() {
+        assertTrue(failure("return redis.call('records', 20000)")
+                .contains("long strings that differ in only a few bytes"));
+    }
+
     @Test
     void tooManyArgumentsAreRefused() {
         arguments = IntStream.range(0, 20_000).mapToObj(WithEngine::record).toList();

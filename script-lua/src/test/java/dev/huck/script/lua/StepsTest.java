@@ -93,6 +93,20 @@ class StepsTest extends WithEngine {
         assertEquals(2, turns(EMPTIED.replace("10000", "7000"), work, 2));
     }
 
+    /** With 4,095 entries and a new one it is just full; with 3,000 it has room. */
+    @ParameterizedTest
+    @ValueSource(strings = {"t[-i - size] = 1 t[-i] = nil", "rawset(t, -i - size, 1) rawset(t, -i, nil)"})
+    void tableThatIsBuiltAnewForEachKeyCounts(String slide) throws IOException {
+        String window = "local t, size = {}, %d for i = 1, size do t[-i] = 1 end";
+        assertTrue(turns(window.formatted(4095), slide, 2000) < 1000);
+        assertEquals(2000, turns(window.formatted(3000), slide, 2000));
+    }
+
+    @Test
+    void joiningShortStringsCounts() throws IOException {
+        assertTrue(turns("", "local _ = 'user:' .. i", 20_000) < 20_000);
+    }
+
     @Test
     void replyWithTheSameEmptiedTableAgainAndAgainIsStopped() {
         assertTrue(failure("local t, all = {}, {} for i = 1, 1e5 do t.x = nil all[i] = t end return all")

@@ -1,0 +1,44 @@
+package dev.huck.script.lua;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Counts those parts of compiling whose time grows with the square of a script's length. */
+final class CompileCost {
+    /** Lua's compiler keeps the jumps of these in lists, and goes through a list to add one. */
+    private static final Set<String> JUMPS = Set.of("and", "or", "elseif", "break");
+
+    private static final Pattern ESCAPE = Pattern.compile("\\\\(?:\\d{1,2}(?=\\d))?(.)", Pattern.DOTALL);
+
+    private CompileCost() {}
+
+    static long steps(byte[] source) {
+        String text = new String(source, StandardCharsets.ISO_8859_1);
+        Collisions collisions = new Collisions();
+        long jumps = 0;
+        int at = 0;
+        while (at < text.length()) {
+            int end = Tokens.end(text, at);
+            String token = text.substring(at, end);
+            if (JUMPS.contains(token)) {
+                jumps++;
+            } else if (token.length() >= Collisions.LONG && !token.startsWith("--")) {
+                collisions.made(ByteBuffer.wrap(content(token).getBytes(StandardCharsets.ISO_8859_1)));
+            }
+            at = end;
+        }
+        return collisions.steps() + jumps * jumps / 2 / Collisions.COMPARISONS;
+    }
+
+    /** The string that a name or a literal stands for, but with the last character of each escape in place of its byte. */
+    private static String content(String token) {
+        char first = token.charAt(0);
+        if (first == '"' || first == '\'') {
+            return ESCAPE.matcher(token.substring(1, token.length() - 1)).replaceAll("$1");
+        }
+        int bracket = first == '[' ? token.indexOf('[', 1) + 1 : 0;
+        return token.substring(bracket, Math.max(bracket, token.length() - bracket));
+    }
+}
