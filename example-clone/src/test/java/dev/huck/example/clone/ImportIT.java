@@ -122,7 +122,7 @@ class ImportIT {
             ask(redis, "ACL", "SETUSER", "copier", "on", ">p@ss:word", "+ping", "+info", "+replconf", "+psync");
             ask(redis, "SET", "k", "v");
             String rest = " --from-ca " + cert + " --from-cert " + cert + " --from-key " + key + " --to-ca " + cert
-                    + " --to rediss://" + node.address();
+                    + " --to-cert " + cert + " --to-key " + key + " --to rediss://" + node.address();
             String follow = CLONE + " follow rediss://copier:p%40ss:word@127.0.0.1:" + port + rest;
             Map<String, String> password = Map.of("HUCK_TO_PASSWORD", "huck-secret");
 

@@ -3,11 +3,11 @@ package dev.huck.example.clone;
 import static dev.huck.example.clone.RedisData.ask;
 import static dev.huck.example.clone.Tool.CLONE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
 import java.io.File;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +54,10 @@ class NewerServersIT {
             XDELEX stream IDS 2 900-0 900-1 KEEPREF
             """;
 
+    private static final String NOT_IN_REDIS = "DELIFEQ .*";
+    private static final String NOT_IN_VALKEY =
+            "(DELEX|XDELEX) .*|.* (IFNE|IDMP|IDMPAUTO|KEEPREF)\\b.*|HSETEX .* KEEPTTL";
+
     @TempDir
     Path folder;
 
@@ -76,8 +80,11 @@ class NewerServersIT {
                     Wire subscriber = new Wire(node.port())) {
                 following.awaitText("up to date");
                 subscriber.call("SSUBSCRIBE", "news");
-                int refused = sendAll(source, AFTER);
-                assertTrue(refused < AFTER.lines().count() / 2, refused + " commands were refused");
+                List<String> refused = sendAll(source, AFTER);
+                String lacking = program.contains("valkey") ? NOT_IN_VALKEY : NOT_IN_REDIS;
+                assertEquals(
+                        List.of(),
+                        refused.stream().filter(line -> !line.matches(lacking)).toList());
                 ask(source, "SPUBLISH", "news", "moved");
                 new Tool(folder, CLONE, "follow", source.port(), "--to", node.port(), "--switch").ends(0, "switched");
                 following.ends(0, "no longer follows");
@@ -94,13 +101,15 @@ class NewerServersIT {
         }
     }
 
-    /** Returns how many were refused. */
-    private static int sendAll(RedisServer source, String lines) throws Exception {
-        int refused = 0;
+    /** Returns those that were refused. */
+    private static List<String> sendAll(RedisServer source, String lines) throws Exception {
+        List<String> refused = new ArrayList<>();
         for (String line : lines.lines().toList()) {
             String[] words = line.split(" ", -1);
             Command command = Command.of(words[0], (Object[]) Arrays.copyOfRange(words, 1, words.length));
-            refused += source.ask(command).result().isError() ? 1 : 0;
+            if (source.ask(command).result().isError()) {
+                refused.add(line);
+            }
         }
         return refused;
     }

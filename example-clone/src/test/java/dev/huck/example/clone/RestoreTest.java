@@ -44,7 +44,10 @@ class RestoreTest {
 
     @Test
     void namesWhatItCannotKeep() {
-        assertEquals(new Result.Error("ERR Huck can't keep a hash whose fields expire"), restore("19 00"));
+        assertEquals(
+                new Result.Error(
+                        "ERR Huck can't keep a hash whose fields expire: send HPERSIST for them to the source"),
+                restore("19 00"));
         assertEquals(
                 new Result.Error("ERR Huck can't keep data of the module type ReJSON-RL"),
                 restore("07 81 45e25238df912c03"));

@@ -26,7 +26,7 @@ final class Translation {
             case "msetex" -> setMany(command);
             case "hsetex" -> List.of(setFields(command));
             case "hgetdel" -> List.of(keyAndRest("hdel", command, 3));
-            case "xadd", "xtrim" -> trimming(command);
+            case "xadd", "xtrim" -> withoutStreamOptions(command);
             case "xdelex" -> List.of(deleteEntries(command));
             case "xidmprecord", "xcfgset" -> List.of(); // What XADD IDMP remembers is not copied.
             default -> List.of(command);
@@ -97,39 +97,40 @@ final class Translation {
     }
 
     /**
-     * Redis turns trimming with {@code ~} into the exact trimming that it has done, but leaves {@code LIMIT} in the command. Its replicas
-     * ignore that; from a client it is an error. {@code KEEPREF} names what 7.0 always does.
+     * Leaves out the options of {@code XADD} and {@code XTRIM} that have done their work. Redis turns trimming with {@code ~} into the
+     * exact trimming that it has done, but leaves {@code LIMIT} in the command: its replicas ignore that, but from a client it is an
+     * error. {@code KEEPREF} names what 7.0 always does, and {@code IDMP} has already decided whether the entry is added.
      */
-    private static List<Command> trimming(Command trimming) {
-        List<byte[]> words = words(trimming, 0, 1);
+    private static List<Command> withoutStreamOptions(Command command) {
+        List<byte[]> words = words(command, 0, 1);
         int at = 1;
-        while (at < trimming.count()) {
-            int length = optionLength(trimming, at);
+        while (at < command.count()) {
+            int length = optionLength(command, at);
             if (length == 0) {
                 break; // The ID; a field may have any name.
-            } else if (!isOneOf(NOT_NEEDED, trimming, at)) {
-                words.addAll(words(trimming, at, at + length));
+            } else if (!isOneOf(NOT_NEEDED, command, at)) {
+                words.addAll(words(command, at, at + length));
             }
             at += length;
         }
         if (words.size() == at) {
-            return List.of(trimming);
-        } else if (at < trimming.count() && trimming.is(at, "*")) {
+            return List.of(command);
+        } else if (at < command.count() && command.is(at, "*")) {
             return List.of(); // It got no ID: a repetition, which IDMP has dropped.
         }
-        words.addAll(words(trimming, at, trimming.count()));
-        return List.of(Command.of(trimming.name(), words.toArray()));
+        words.addAll(words(command, at, command.count()));
+        return List.of(Command.of(command.name(), words.toArray()));
     }
 
-    private static int optionLength(Command trimming, int at) {
-        if (trimming.is(at, "maxlen") || trimming.is(at, "minid")) {
-            return trimming.is(at + 1, "=") || trimming.is(at + 1, "~") ? 3 : 2;
-        } else if (trimming.is(at, "limit") || trimming.is(at, "idmpauto")) {
+    private static int optionLength(Command command, int at) {
+        if (command.is(at, "maxlen") || command.is(at, "minid")) {
+            return command.is(at + 1, "=") || command.is(at + 1, "~") ? 3 : 2;
+        } else if (command.is(at, "limit") || command.is(at, "idmpauto")) {
             return 2;
-        } else if (trimming.is(at, "idmp")) {
+        } else if (command.is(at, "idmp")) {
             return 3;
         }
-        return trimming.is(at, "nomkstream") || trimming.is(at, "keepref") ? 1 : 0;
+        return command.is(at, "nomkstream") || command.is(at, "keepref") ? 1 : 0;
     }
 
     private static Command keyAndRest(String name, Command command, int from) {

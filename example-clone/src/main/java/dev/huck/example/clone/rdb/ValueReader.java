@@ -54,10 +54,11 @@ final class ValueReader {
                     RdbType.STREAM_OF_8_6,
                     RdbType.STREAM_OF_8_8 -> sink.stream(new StreamReader(in, type).read());
             case RdbType.OLD_MODULE, RdbType.MODULE -> throw module(in);
-            case RdbType.ARRAY -> throw RdbException.unsupported("an array");
+            case RdbType.ARRAY ->
+                throw RdbException.unsupported("an array: delete the key at the source, or store it as a list");
             default ->
                 throw type >= RdbType.FIRST_EXPIRING_HASH && type <= RdbType.LAST_EXPIRING_HASH
-                        ? RdbException.unsupported("a hash whose fields expire")
+                        ? RdbException.unsupported("a hash whose fields expire: send HPERSIST for them to the source")
                         : RdbException.damaged("a value of the unknown type " + type);
         }
     }

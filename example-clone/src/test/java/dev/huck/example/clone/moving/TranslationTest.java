@@ -25,6 +25,8 @@ class TranslationTest {
                 "xadd s IDMPAUTO p * f v                  | ''",
                 "xtrim s MINID 7 KEEPREF                  | xtrim s MINID 7",
                 "xdelex s IDS 1 1-1 KEEPREF               | xdel s 1-1",
+                "xidmprecord s p i 1-1                    | ''",
+                "xcfgset s IDMP-DURATION 5                | ''",
                 // These stay as they are, so that the copy stops.
                 "hsetex h PXAT 5 FIELDS 1 f v             | hsetex h PXAT 5 FIELDS 1 f v",
                 "hsetex h FIELDS 1 f v PXAT 5             | hsetex h FIELDS 1 f v PXAT 5",

@@ -129,18 +129,21 @@ final class DiagnosisCommands {
                 BuiltIns.answer((command, reply) -> reply.integer(0)));
     }
 
+    /** What {@code MEMORY DOCTOR} says about a heap. */
+    static String advice(long used, long most) {
+        return used > most / 10 * 9
+                ? "The heap is nearly full, perhaps with garbage: see INFO memory, and start all nodes with a larger one"
+                        + " (-Xmx) if it stays so."
+                : "I can't find any memory issue in this node.";
+    }
+
     private void memory(CommandRegistry.Builder<Handler> table) {
         table.container("memory", "Shows how much memory is used.");
         table.add(
                 CommandSpec.of("memory|doctor", Arity.arity(1)).help("Says whether the heap is nearly full."),
                 BuiltIns.answer((command, reply) -> {
                     Runtime heap = Runtime.getRuntime();
-                    long used = heap.totalMemory() - heap.freeMemory();
-                    reply.verbatim(
-                            used > heap.maxMemory() / 10 * 9
-                                    ? "The heap is nearly full, perhaps with garbage: see INFO memory, and start all"
-                                            + " nodes with a larger one (-Xmx) if it stays so."
-                                    : "I can't find any memory issue in this node.");
+                    reply.verbatim(advice(heap.totalMemory() - heap.freeMemory(), heap.maxMemory()));
                 }));
         table.add(
                 CommandSpec.of("memory|stats", Arity.arity(1)).help("Returns what the node counts."),
