@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FakeEngine implements Gateway, AutoCloseable {
     public final BlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
+    public final BlockingQueue<String> unreachable = new LinkedBlockingQueue<>();
     final List<String> executed = new CopyOnWriteArrayList<>();
     final List<Integer> batches = new CopyOnWriteArrayList<>();
     /** Whether each batch is enough for now. */
@@ -44,6 +45,11 @@ public final class FakeEngine implements Gateway, AutoCloseable {
     FakeEngine(boolean threaded) {
         this.threaded = threaded;
         known.addAll(List.of("ping", "echo", "zeros", "types"));
+    }
+
+    @Override
+    public void unreachable(String address) {
+        unreachable.add(address);
     }
 
     @Override

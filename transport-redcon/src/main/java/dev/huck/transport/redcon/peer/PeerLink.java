@@ -45,6 +45,9 @@ public final class PeerLink {
     private static final long FIRST_RETRY = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long LAST_RETRY = TimeUnit.SECONDS.toNanos(1);
 
+    /** A process that is dying may still accept a connection, and a failed attempt is repeated without the secret. */
+    private static final int PROBES = 4;
+
     /** Without an acknowledgement for this long, the peer is considered gone. Several times the usual interval. */
     public static final long SILENCE = TimeUnit.SECONDS.toNanos(5);
 
@@ -98,6 +101,8 @@ public final class PeerLink {
 
     /** Whether the current outage has been logged. */
     private boolean outage;
+    /** How often it may still connect at once, to find out if the peer is there. */
+    private int probes;
 
     /** When the first frame after the last acknowledgement was sent; 0 for none. */
     private long waitingSince;
@@ -254,8 +259,18 @@ public final class PeerLink {
 
     private void failed(String reason) {
         down(reason);
-        if (!closed && !triesOtherwise()) {
+        if (triesOtherwise()) {
+            probe();
+        } else if (!closed) {
+            probes = 0;
             unreachable.run();
+        }
+    }
+
+    private void probe() {
+        if (probes > 0 && !closed) {
+            probes--;
+            connect();
         }
     }
 
@@ -280,6 +295,7 @@ public final class PeerLink {
     }
 
     private void acknowledged() {
+        probes = PROBES;
         waitingSince = 0;
         silent = null;
         retryAfter = FIRST_RETRY;
@@ -348,6 +364,18 @@ public final class PeerLink {
         from.close();
     }
 
+    /**
+     * The peer has closed a connection. If that had worked, it may have died, and the engine wants to know at once: until then,
+     * things are taken for its clients that wait. Only an attempt to connect can tell.
+     */
+    private void ended(Channel from, String reason) {
+        boolean wasInUse = channel == from;
+        lost(from, reason);
+        if (wasInUse) {
+            probe();
+        }
+    }
+
     /** Handles what the peer sends back. */
     private final class Acknowledgements extends ChannelInboundHandlerAdapter {
 
@@ -384,12 +412,12 @@ public final class PeerLink {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            lost(context.channel(), "it has closed the connection");
+            ended(context.channel(), "it has closed the connection");
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            lost(context.channel(), way.reason(cause));
+            ended(context.channel(), way.reason(cause));
         }
     }
 }

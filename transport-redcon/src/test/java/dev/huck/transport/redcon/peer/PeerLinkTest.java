@@ -142,6 +142,23 @@ class PeerLinkTest {
     }
 
     @Test
+    void aPeerThatHasDiedIsReportedWithoutAnotherFrame() throws Exception {
+        Socket accepted;
+        String address;
+        try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            address = "127.0.0.1:" + peer.getLocalPort();
+            sender.transport.send(address, Lane.CONTROL, bytes("x"));
+            accepted = peer.accept();
+        }
+        try (accepted) {
+            accepted.getInputStream().read();
+            accepted.getOutputStream().write(PeerProtocol.ACK);
+            accepted.shutdownOutput();
+            assertEquals(address, sender.engine.unreachable.poll(30, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
     void anOutageIsLoggedOnceHoweverLongItLasts() throws Exception {
         try (Socket deaf = new Socket()) {
             deaf.bind(new InetSocketAddress("127.0.0.1", 0)); // keeps the port from others, and does not listen
