@@ -4,6 +4,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.core.contract.ReplicatedMachine;
 import dev.huck.raft.core.contract.Request;
 import dev.huck.raft.core.entry.Entries;
+import dev.huck.raft.core.entry.Origin;
 import dev.huck.raft.core.env.Environment;
 import dev.huck.raft.core.env.Stage;
 import java.util.ArrayDeque;
@@ -153,7 +154,9 @@ final class Proposals {
             commands.add(command);
             requests.add(waiting.removeFirst().request);
         }
-        return new Proposal(requests, Entries.commands(0, 0, commands), until);
+        List<@Nullable Origin> origins = new ArrayList<>();
+        requests.forEach(request -> origins.add(request.origin()));
+        return new Proposal(requests, Entries.commands(0, 0, commands, origins), until);
     }
 
     private void propose(Proposal proposal) {

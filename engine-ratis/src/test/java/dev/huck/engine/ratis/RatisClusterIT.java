@@ -42,6 +42,9 @@ class RatisClusterIT {
     private final List<Integer> ports = new ArrayList<>();
 
     private List<String> timeouts = List.of();
+    /** So that no command ends with an unknown outcome, and takes a second ticket when it is sent again. */
+    private String requestTimeout = "100s";
+
     private String program = "dev.huck.example.tickets.Tickets";
 
     @AfterEach
@@ -67,9 +70,8 @@ class RatisClusterIT {
                 "data" + number,
                 "--join-timeout",
                 "100s",
-                // So that no command ends with an unknown outcome, and takes a second ticket when it is sent again.
                 "--request-timeout",
-                "100s"));
+                requestTimeout));
         command.addAll(timeouts);
         command.addAll(List.of(more));
         ProcessBuilder builder = new ProcessBuilder(command)
@@ -292,6 +294,32 @@ class RatisClusterIT {
             awaitWaiting(leader, 1);
             assertEquals("+OK", ask(other, "PUT"));
             assertEquals("+OK", replies.readLine());
+        }
+    }
+
+    @Test
+    void commandThatIsCommittedAfterItsTimeoutTakesNothing() throws Exception {
+        program = Shelf.class.getName();
+        timeouts = STEADY;
+        requestTimeout = "1s";
+        startThree();
+        int leader = leader(0);
+        signalOthers(leader, "-STOP");
+        String reply = ask(leader, "TAKE");
+        signalOthers(leader, "-CONT");
+        assertTrue(reply.matches("-(UNKNOWN|CLUSTERDOWN) .*"), reply);
+        await(leader, "PUT", "+OK"::equals);
+        await(leader, "COUNT", things -> things.matches(":[1-9].*"));
+    }
+
+    private void signalOthers(int node, String signal) throws Exception {
+        for (int other : List.of((node + 1) % 3, (node + 2) % 3)) {
+            String pid = "" + processes.get(other).pid();
+            assertEquals(
+                    0,
+                    new ProcessBuilder("sh", "-c", "kill " + signal + " " + pid)
+                            .start()
+                            .waitFor());
         }
     }
 

@@ -9,6 +9,7 @@ import dev.huck.raft.api.WriteContext;
 import dev.huck.server.HuckServer;
 import java.io.DataInput;
 import java.time.Duration;
+import java.util.List;
 
 /** A server at which {@code TAKE} waits until there is something that {@code PUT} has left. */
 public final class Shelf implements Machine {
@@ -30,8 +31,11 @@ public final class Shelf implements Machine {
             things++;
             context.signal(TOPIC);
             reply.ok();
+        } else if (command.name().equals("count")) {
+            reply.integer(things);
         } else if (things > 0) {
             things--;
+            context.ifUndelivered(() -> List.of(Command.of("put")));
             reply.ok();
         } else if (!context.await(Duration.ofHours(1), TOPIC)) {
             reply.error("ERR nothing came");

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +39,8 @@ class CloneStormTest {
             + " return redis.call('SET', KEYS[1], redis.call('TIME')[2] .. math.random() .. table.concat(order))";
 
     private static final int SEEDS = Integer.getInteger("huck.storm.seeds", 20);
+
+    private final AtomicInteger checks = new AtomicInteger();
 
     /** With expiry, eviction and scripts. */
     @Test
@@ -76,14 +79,28 @@ class CloneStormTest {
 
     @Test
     void nothingIsTakenForAClientThatHasLeft() {
-        leaving(CloneMachine::new)
-                .seeds(SEEDS)
-                .from(Long.getLong("huck.storm.from", 1))
-                .run();
+        assertNothingIsLost(leaving(CloneMachine::new, false));
     }
 
-    private static Storm leaving(Supplier<Machine> machines) {
-        return Storm.of(machines).comparingStatesEvery(0).programs(random -> List.of(new LeavingClients()));
+    @Test
+    void whatIsTakenBeforeTheLeaderHearsThatAClientHasLeftIsPutBack() {
+        assertNothingIsLost(onABadNetwork(leaving(CloneMachine::new, true)));
+    }
+
+    private void assertNothingIsLost(Storm leaving) {
+        leaving.seeds(SEEDS).from(Long.getLong("huck.storm.from", 1)).run();
+        assertTrue(checks.get() > SEEDS, "only " + checks + " clients have left");
+    }
+
+    private Storm leaving(Supplier<Machine> machines, boolean pushesAtOnce) {
+        return Storm.of(machines)
+                .comparingStatesEvery(0)
+                .programs(random -> List.of(new LeavingClients(pushesAtOnce, checks::incrementAndGet)));
+    }
+
+    /** A node that dies puts nothing back. */
+    private static Storm onABadNetwork(Storm storm) {
+        return storm.only("loss", "duplicate", "reorder");
     }
 
     private static Storm lists(Supplier<Machine> machines) {
@@ -156,7 +173,15 @@ class CloneStormTest {
     void anElementThatIsLostWithItsClientIsFound() {
         StormFailure found = assertThrows(
                 StormFailure.class,
-                leaving(PlantedClone.servesClientsThatHaveLeft()).seeds(20)::run);
+                leaving(PlantedClone.servesClientsThatHaveLeft(), false).seeds(20)::run);
+        assertTrue(found.getMessage().contains("taken for a client that had left"), found.getMessage());
+    }
+
+    @Test
+    void anElementThatIsNotPutBackIsFound() {
+        StormFailure found = assertThrows(
+                StormFailure.class,
+                onABadNetwork(leaving(PlantedClone.putsNothingBack(), true)).seeds(200)::run);
         assertTrue(found.getMessage().contains("taken for a client that had left"), found.getMessage());
     }
 }

@@ -52,6 +52,7 @@ final class DirectNode implements Commands {
 
     private final List<String> published = new ArrayList<>();
     private final List<Supplier<Command>> proposed = new ArrayList<>();
+    private @Nullable Supplier<List<Command>> putBack;
     private long written;
     private int version = Upgrade.SCRIPTS;
     private boolean hasJustStarted;
@@ -105,6 +106,13 @@ final class DirectNode implements Commands {
             ticks++;
         }
         return ticks;
+    }
+
+    /** The reply of the last pop has not reached its client. Returns the results of the writes. */
+    List<Result> putBack() {
+        return Objects.requireNonNull(putBack).get().stream()
+                .map(write -> connect().ask(write).result())
+                .toList();
     }
 
     /** Writes what reads have proposed. */
@@ -387,6 +395,11 @@ final class DirectNode implements Commands {
         public boolean await(Duration patience, byte[]... topics) {
             waits = mayWait && isDeclared;
             return waits;
+        }
+
+        @Override
+        public void ifUndelivered(Supplier<List<Command>> writes) {
+            putBack = writes;
         }
 
         private interface Body {

@@ -9,8 +9,8 @@ import java.util.Deque;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Clients in a storm that wait for an element, each time at another list, until they give up, or their node or its leader goes. When
- * the storm is over, an element is pushed to each list that was left, and has to stay there.
+ * Clients in a storm that wait for an element, each time at another list, until they give up, or their node or its leader goes. An
+ * element is pushed to each list that was left, and has to be there when the storm is over.
  */
 final class LeavingClients implements StormProgram {
     private static final int WAITERS = 3;
@@ -19,12 +19,25 @@ final class LeavingClients implements StormProgram {
 
     private static final long END = TimeUnit.SECONDS.toNanos(9);
 
+    private final boolean pushesAtOnce;
+    private final Runnable checked;
     private final Deque<String> left = new ArrayDeque<>();
+    private final Deque<String> pushed = new ArrayDeque<>();
     private int lists;
     private boolean isCalm;
     private long calmSince = -1;
-    private String pushed;
     private boolean isFinished;
+
+    /**
+     * Creates the clients.
+     *
+     * @param pushesAtOnce false to push only after the storm, when the leader knows of every node that has died
+     * @param checked is told of each element that is still there
+     */
+    LeavingClients(boolean pushesAtOnce, Runnable checked) {
+        this.pushesAtOnce = pushesAtOnce;
+        this.checked = checked;
+    }
 
     @Override
     public int connections() {
@@ -33,18 +46,22 @@ final class LeavingClients implements StormProgram {
 
     @Override
     public Command next(int connection, long nanos) {
+        if (connection < WAITERS) {
+            return isCalm ? null : Command.of("BLPOP", "jobs" + lists++, 0);
+        }
         if (!isCalm) {
-            return connection < WAITERS ? Command.of("BLPOP", "jobs" + lists++, 0) : null;
+            return pushesAtOnce ? push() : null;
         }
         calmSince = calmSince < 0 ? nanos : calmSince;
-        isFinished |= nanos - calmSince > END;
-        if (connection < WAITERS || nanos - calmSince < NOTICE) {
+        isFinished |= nanos - calmSince > END || (left.isEmpty() && pushed.isEmpty());
+        if (isFinished || nanos - calmSince < NOTICE) {
             return null;
-        } else if (pushed != null) {
-            return Command.of("LPOP", pushed);
         }
-        isFinished |= left.isEmpty();
-        return isFinished ? null : Command.of("RPUSH", left.pop(), "job");
+        return pushed.isEmpty() ? push() : Command.of("LPOP", pushed.pop());
+    }
+
+    private Command push() {
+        return left.isEmpty() ? null : Command.of("RPUSH", left.pop(), "job");
     }
 
     @Override
@@ -52,17 +69,17 @@ final class LeavingClients implements StormProgram {
         if (answer != null && answer.startsWith("ERR ")) {
             return; // Not all members know the command yet.
         }
-        if (command.name().equals("lpop")) {
-            assertEquals("job", answer, "an element of " + pushed + " was taken for a client that had left");
+        if (command.name().equals("rpush")) {
+            pushed.add(command.string(0));
+        } else if (command.name().equals("lpop")) {
+            assertEquals("job", answer, "an element of " + command.string(0) + " was taken for a client that had left");
+            checked.run();
         }
-        pushed = command.name().equals("rpush") ? command.string(0) : null;
     }
 
     @Override
     public void unanswered(int connection, Command command) {
-        if (connection == WAITERS) {
-            pushed = null;
-        } else if (!isCalm) {
+        if (connection < WAITERS && !isCalm) {
             left.push(command.string(0));
         }
     }
@@ -70,7 +87,7 @@ final class LeavingClients implements StormProgram {
     @Override
     public void finish() {
         isCalm = true;
-        isFinished = left.isEmpty();
+        isFinished = left.isEmpty() && pushed.isEmpty();
     }
 
     @Override

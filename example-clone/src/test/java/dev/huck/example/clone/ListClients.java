@@ -12,7 +12,9 @@ import dev.huck.raft.testkit.linear.Model;
 import dev.huck.raft.testkit.linear.Operation;
 import dev.huck.raft.testkit.storm.program.StormProgram;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
@@ -31,15 +33,31 @@ final class ListClients implements StormProgram {
         POP,
         POP_DONE,
         WAIT_AND_MOVE,
-        WAIT_AND_POP
+        WAIT_AND_POP,
+        /** No client sends this. It may follow a pop that was not answered. */
+        PUT_BACK
     }
 
     private record Call(Kind kind, char element) {}
 
     private record Sent(int round, long called, Call call) {}
 
-    /** One letter for each element. */
-    private record Lists(String todo, String done) {}
+    /**
+     * One letter for each element.
+     *
+     * @param undelivered what each pop without an answer has taken, by the letter of its call
+     */
+    private record Lists(String todo, String done, Map<Character, String> undelivered) {
+        Lists with(String todo, String done) {
+            return new Lists(todo, done, undelivered);
+        }
+
+        Lists holding(Call pop, String element) {
+            Map<Character, String> all = new HashMap<>(undelivered);
+            all.put(pop.element, element);
+            return new Lists(todo, done, all);
+        }
+    }
 
     private final RandomGenerator random;
     private final Sent[] sent = new Sent[CONNECTIONS];
@@ -62,7 +80,7 @@ final class ListClients implements StormProgram {
         if (round == rounds.size()) {
             rounds.add(new ArrayList<>());
         }
-        Call call = new Call(Kind.values()[random.nextInt(Kind.values().length)], (char) ('a' + calls++ % ROUND));
+        Call call = new Call(Kind.values()[random.nextInt(Kind.values().length - 1)], (char) ('a' + calls++ % ROUND));
         sent[connection] = new Sent(round, nanos, call);
         String todo = "todo" + round;
         String done = "done" + round;
@@ -74,6 +92,7 @@ final class ListClients implements StormProgram {
             case POP_DONE -> Command.of("LPOP", done);
             case WAIT_AND_MOVE -> Command.of("BLMOVE", todo, done, "LEFT", "RIGHT", "0.3");
             case WAIT_AND_POP -> Command.of("BLPOP", done, "0.3");
+            case PUT_BACK -> throw new AssertionError();
         };
     }
 
@@ -101,8 +120,13 @@ final class ListClients implements StormProgram {
     private void end(int connection, long returned, String output) {
         Sent ended = sent[connection];
         sent[connection] = null;
-        if (ended != null) {
-            rounds.get(ended.round).add(new Operation<>(ended.called, returned, ended.call, output));
+        if (ended == null) {
+            return;
+        }
+        List<Operation<Call, String>> round = rounds.get(ended.round);
+        round.add(new Operation<>(ended.called, returned, ended.call, output));
+        if (ended.call.kind == Kind.WAIT_AND_POP && output == null) {
+            round.add(new Operation<>(ended.called, returned, new Call(Kind.PUT_BACK, ended.call.element), null));
         }
     }
 
@@ -128,7 +152,7 @@ final class ListClients implements StormProgram {
     private static final class TwoLists implements Model<Lists, Call, String> {
         @Override
         public Lists initial() {
-            return new Lists("", "");
+            return new Lists("", "", Map.of());
         }
 
         @Override
@@ -136,16 +160,24 @@ final class ListClients implements StormProgram {
             String todo = lists.todo;
             String done = lists.done;
             return switch (call.kind) {
-                case PUSH -> replying("" + (todo.length() + 1), output, new Lists(todo + call.element, done));
-                case PUSH_BOTH -> new Lists(todo + call.element, done + call.element);
-                case POP -> replying(first(todo), output, new Lists(rest(todo), done));
-                case POP_DONE -> replying(first(done), output, new Lists(todo, rest(done)));
-                // A storm does not show what is in an array.
-                case WAIT_AND_POP ->
-                    output == null || output.equals(NIL) == done.isEmpty() ? new Lists(todo, rest(done)) : null;
+                case PUSH -> replying("" + (todo.length() + 1), output, lists.with(todo + call.element, done));
+                case PUSH_BOTH -> lists.with(todo + call.element, done + call.element);
+                case POP -> replying(first(todo), output, lists.with(rest(todo), done));
+                case POP_DONE -> replying(first(done), output, lists.with(todo, rest(done)));
+                case WAIT_AND_POP -> popped(lists, call, output);
+                case PUT_BACK -> lists.with(todo, lists.undelivered.getOrDefault(call.element, "") + done);
                 case WAIT_AND_MOVE ->
-                    replying(first(todo), output, new Lists(rest(todo), todo.isEmpty() ? done : done + first(todo)));
+                    replying(first(todo), output, lists.with(rest(todo), todo.isEmpty() ? done : done + first(todo)));
             };
+        }
+
+        /** A storm does not show what is in an array. */
+        private static Lists popped(Lists lists, Call call, String output) {
+            Lists next = lists.with(lists.todo, rest(lists.done));
+            if (output == null) {
+                return lists.done.isEmpty() ? next : next.holding(call, first(lists.done));
+            }
+            return output.equals(NIL) == lists.done.isEmpty() ? next : null;
         }
 
         private static Lists replying(String expected, String output, Lists next) {

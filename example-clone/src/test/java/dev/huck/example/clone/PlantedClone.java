@@ -81,6 +81,11 @@ final class PlantedClone {
         });
     }
 
+    static Supplier<Machine> putsNothingBack() {
+        return planted((node, commands) -> handler -> (context, command, reply) ->
+                handler.run(with(WriteContext.class, context, "ifUndelivered", (real, write) -> null), command, reply));
+    }
+
     private interface Bug {
         WriteHandler in(WriteHandler handler);
     }

@@ -1,6 +1,7 @@
 package dev.huck.example.clone;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -94,6 +95,47 @@ class WaitingIT {
             }
             assertEquals(1L, leader.ask("RPUSH", "jobs", "job"));
             assertEquals("job", leader.ask("LPOP", "jobs"));
+        }
+    }
+
+    /** The leader hears of the push before it hears that the client has left. */
+    @Test
+    void whatIsPushedJustAfterAFollowersClientHasLeftIsNotLost() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(2)) {
+            NodeProcess leader = cluster.awaitLeader();
+            NodeProcess follower = cluster.others(leader).get(0);
+            try (Wire pusher = new Wire(leader.port())) {
+                for (int job = 0; job < 20; job++) {
+                    String list = "jobs" + job;
+                    try (Wire worker = new Wire(follower.port())) {
+                        worker.send("BLPOP", list, "0");
+                        awaitWaiting(follower, 1);
+                        worker.end();
+                        assertEquals(1L, pusher.call("RPUSH", list, "job"));
+                        int delivered = worker.rest().contains("job\r") ? 1 : 0;
+                        awaitWaiting(follower, 0);
+                        ClusterProcesses.await(
+                                "the job of " + list,
+                                () -> leader.ask("LLEN", list).equals(1L - delivered) ? list : null);
+                    }
+                }
+            }
+        }
+    }
+
+    @Test
+    void elementsAreNotLostWithAReplyThatIsTooLong() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(folder, "--memory-budget", "8MB").grow(2)) {
+            NodeProcess leader = cluster.awaitLeader();
+            for (int i = 0; i < 6; i++) {
+                leader.ask("RPUSH", "jobs", "j".repeat(2 << 20));
+            }
+            for (NodeProcess node : cluster.alive()) {
+                Object reply = node.ask("BLMPOP", 0, 1, "jobs", "LEFT", "COUNT", 5);
+                assertTrue(assertInstanceOf(Wire.Failure.class, reply).message().startsWith("NOREPLY"), "" + reply);
+                ClusterProcesses.await(
+                        "all jobs", () -> leader.ask("LLEN", "jobs").equals(6L) ? node : null);
+            }
         }
     }
 

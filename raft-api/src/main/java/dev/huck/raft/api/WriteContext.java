@@ -1,6 +1,8 @@
 package dev.huck.raft.api;
 
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +97,19 @@ public interface WriteContext extends ReadContext {
     default byte[] kept() {
         return new byte[0];
     }
+
+    /**
+     * Says how to put back what this command has taken. The cluster hears only after a moment that a client has left, so a command
+     * may be served in between. If the client's node finds that it can't pass the reply on, it sends these writes, one after the
+     * other and each once at most. Other commands may run before and between them.
+     *
+     * <p>Has no effect where the command could not {@linkplain #await wait}. The reply to a {@linkplain Applier#prepare
+     * prepared} command, or to one of an in-process {@link Client}, counts as passed on once that has it.
+     *
+     * @param writes gives commands of the machine, which run with all rights: several if one would be too long for a node to take.
+     *     Called only on that node, before the next command runs, and must change nothing
+     */
+    default void ifUndelivered(Supplier<List<Command>> writes) {}
 
     /**
      * Runs the commands that {@linkplain #await wait} for a topic again, directly after this one: the one that has waited

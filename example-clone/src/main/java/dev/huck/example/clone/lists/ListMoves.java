@@ -5,6 +5,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.common.MultiPop;
 import dev.huck.example.clone.common.MultiPops;
+import dev.huck.example.clone.common.PutBack;
 import dev.huck.example.clone.common.Waiting;
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.ListValue;
@@ -31,12 +32,24 @@ public final class ListMoves {
     private final Lists lists;
     private final Queues queues;
     private final Waiting waiting;
+    private final PutBack backLeft;
+    private final PutBack backRight;
 
     public ListMoves(Database database, Lists lists, Queues queues) {
         this.database = database;
         this.lists = lists;
         this.queues = queues;
         waiting = new Waiting(database, queues);
+        backLeft = putBack("lpush-back", true);
+        backRight = putBack("rpush-back", false);
+    }
+
+    private PutBack putBack(String name, boolean atLeft) {
+        return new PutBack(database, name, (context, key, old, elements) -> {
+            ListValue list = old == null ? database.newList() : database.list(old);
+            elements.forEach(element -> list.push(element, atLeft));
+            lists.store(context, key, old, list);
+        });
     }
 
     /** Which element is moved to which end. */
@@ -79,6 +92,8 @@ public final class ListMoves {
                                 "destination"));
         declarePop(table, "blpop", true, "Removes and returns the first element of a list, or waits for one.");
         declarePop(table, "brpop", false, "Removes and returns the last element of a list, or waits for one.");
+        backLeft.declare(table);
+        backRight.declare(table);
         MultiPops many = new MultiPops(waiting, KIND, "left", "right", this::takeMany);
         table.write("lmpop", atLeast(3), many::pop, spec -> spec.keys(
                         KeySpec.counted(1).access("RW", "access", "delete"))
@@ -195,15 +210,21 @@ public final class ListMoves {
         if (key != null && value != null) {
             reply.array(2);
             reply.bulk(key);
-            reply.bulk(lists.take(context, key, value, atLeft, 1).get(0));
+            reply.bulk(take(context, key, value, atLeft, 1).get(0));
         } else if (!waiting.begins(context, command, 0, keys, KIND, patience(command))) {
             reply.nilArray();
         }
     }
 
+    private List<byte[]> take(WriteContext context, byte[] key, Value value, boolean atLeft, long count) {
+        List<byte[]> taken = lists.take(context, key, value, atLeft, count);
+        (atLeft ? backLeft : backRight).prepare(context, key, value, taken, List::of);
+        return taken;
+    }
+
     private Consumer<Reply> takeMany(WriteContext context, byte[] key, MultiPop pop) {
         Value value = Objects.requireNonNull(database.find(context, key));
-        List<byte[]> elements = lists.take(context, key, value, pop.fromStart(), pop.count());
+        List<byte[]> elements = take(context, key, value, pop.fromStart(), pop.count());
         return reply -> {
             reply.array(elements.size());
             elements.forEach(reply::bulk);

@@ -5,6 +5,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 import dev.huck.example.clone.common.Arguments;
 import dev.huck.example.clone.common.MultiPop;
 import dev.huck.example.clone.common.MultiPops;
+import dev.huck.example.clone.common.PutBack;
 import dev.huck.example.clone.common.Waiting;
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Queues;
@@ -16,9 +17,12 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Commands that take the members with the lowest or highest scores, and may wait for one. */
 public final class SortedSetPops {
@@ -28,11 +32,13 @@ public final class SortedSetPops {
     private final Database database;
     private final SortedSets sets;
     private final Waiting waiting;
+    private final PutBack back;
 
     public SortedSetPops(Database database, SortedSets sets, Queues queues) {
         this.database = database;
         this.sets = sets;
         waiting = new Waiting(database, queues);
+        back = new PutBack(database, "zadd-back", this::putBack);
     }
 
     public void declare(CommandTable.Builder table) {
@@ -41,6 +47,7 @@ public final class SortedSetPops {
         declare(table, "zpopmax", false, "the members with the highest scores");
         declareWaiting(table, "bzpopmin", true, "lowest");
         declareWaiting(table, "bzpopmax", false, "highest");
+        back.declare(table);
         MultiPops many = new MultiPops(waiting, KIND, "min", "max", this::takeMany);
         table.write("zmpop", atLeast(3), many::pop, spec -> spec.keys(
                         KeySpec.counted(1).access("RW", "access", "delete"))
@@ -122,10 +129,33 @@ public final class SortedSetPops {
             Collections.reverse(found);
         }
         found.forEach(member -> members.remove(member.name()));
-        if (taken > 0) {
+        if (old != null && taken > 0) {
             sets.store(context, key, old, members);
+            back.prepare(context, key, old, found, SortedSetPops::scoreAndName);
         }
         return found;
+    }
+
+    private static List<byte[]> scoreAndName(SortedMembers.Member member) {
+        return List.of(Score.text(member.score()).getBytes(StandardCharsets.US_ASCII), member.name());
+    }
+
+    /** A member that has been added again meanwhile keeps its new score. */
+    private void putBack(WriteContext context, byte[] key, @Nullable Value old, List<byte[]> scoresAndNames) {
+        if (scoresAndNames.size() % 2 != 0) {
+            throw CommandException.syntax();
+        }
+        List<SortedMembers.Member> taken = new ArrayList<>();
+        for (int i = 0; i < scoresAndNames.size(); i += 2) {
+            taken.add(new SortedMembers.Member(scoresAndNames.get(i + 1), Score.parse(scoresAndNames.get(i))));
+        }
+        SortedMembers members = SortedSets.of(database, old);
+        for (SortedMembers.Member member : taken) {
+            if (members.score(member.name()) == null) {
+                members.put(member.name(), member.score());
+            }
+        }
+        sets.store(context, key, old, members);
     }
 
     private void popOrWait(WriteContext context, Command command, Reply reply, boolean fromMin) {

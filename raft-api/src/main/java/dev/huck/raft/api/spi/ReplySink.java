@@ -30,6 +30,15 @@ public interface ReplySink extends Reply {
     void rewind(int mark);
 
     /**
+     * Whether the last reply, or a part of it, was left out for lack of memory.
+     *
+     * @return false if the client gets it as it was written
+     */
+    default boolean isLastCut() {
+        return false;
+    }
+
+    /**
      * The header of a message that is no reply to a command, such as one of a channel that the client subscribes to; an array
      * in RESP2.
      *

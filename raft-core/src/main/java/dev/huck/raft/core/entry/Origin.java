@@ -3,10 +3,10 @@ package dev.huck.raft.core.entry;
 import java.nio.ByteBuffer;
 
 /**
- * The node that has forwarded a command to the leader. It precedes the command in the log, so that the node whose client sent it
- * recognizes it there, even if the leader never answers.
+ * The node whose client has sent a command. It precedes a command in the log that was forwarded or may wait, so that this node
+ * recognizes it there, even if the leader never answers or the command has timed out.
  *
- * @param store the store id of the node that forwarded it
+ * @param store that node's store id
  * @param number unique among the commands that this node has in progress
  */
 public record Origin(long store, long number) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +43,8 @@ public final class CommandContext implements WriteContext {
     private List<ByteBuffer> topics = List.of();
     /** Of the command that runs again, or of one that is about to wait. */
     private ByteBuffer note = WaitingCommand.NO_NOTE;
+
+    private @Nullable Supplier<List<Command>> putBack;
 
     private final ArrayDeque<Signal> signals = new ArrayDeque<>();
     private final ArrayDeque<Message> messages = new ArrayDeque<>();
@@ -113,6 +116,7 @@ public final class CommandContext implements WriteContext {
         allowed = may;
         mayWait = false;
         topics = List.of();
+        putBack = null;
     }
 
     /** The machine has declared that this command may wait. */
@@ -123,6 +127,7 @@ public final class CommandContext implements WriteContext {
     /** The command has failed, which is its answer. */
     void failed() {
         topics = List.of();
+        putBack = null;
     }
 
     /** What a command has signalled or published does not count if it has to wait: it has done nothing yet. */
@@ -151,6 +156,12 @@ public final class CommandContext implements WriteContext {
     /** Describes the command that ran last, and waits. */
     public WaitingCommand waiting(Command command) {
         return WaitingCommand.of(new CommandId(index, ordinal), command, until, topics, note);
+    }
+
+    /** What puts back what the command that ran last has taken; null if there is nothing. */
+    @Nullable
+    Supplier<List<Command>> putBack() {
+        return putBack;
     }
 
     /** Whether something is left to do after the command. */
@@ -209,6 +220,13 @@ public final class CommandContext implements WriteContext {
         byte[] kept = new byte[hasWaited ? note.remaining() : 0];
         note.duplicate().get(kept);
         return kept;
+    }
+
+    @Override
+    public void ifUndelivered(Supplier<List<Command>> writes) {
+        if (mayWait) {
+            putBack = writes;
+        }
     }
 
     @Override

@@ -244,13 +244,13 @@ public final class Requests {
                 && raft.configuration().protocol() >= 3;
     }
 
-    /** Which of the writes other nodes have forwarded; empty if none, or if not all members can read that. */
+    /** The origins of the writes; empty if none has one, or if not all members can read them. */
     private List<@Nullable Origin> origins(List<Request> next) {
-        boolean forwarded = false;
+        boolean hasOrigins = false;
         for (Request write : next) {
-            forwarded |= write.origin() != null;
+            hasOrigins |= write.origin() != null;
         }
-        if (!forwarded || raft.configuration().protocol() < 3) {
+        if (!hasOrigins || raft.configuration().protocol() < 3) {
             return List.of();
         }
         List<@Nullable Origin> origins = new ArrayList<>(next.size());

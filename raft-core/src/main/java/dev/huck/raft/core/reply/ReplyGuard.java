@@ -34,6 +34,9 @@ public final class ReplyGuard implements Reply {
     public static final String TOO_LONG =
             "NOREPLY done, but the reply does not fit into the heap: ask for less at once, or start all nodes with a larger heap (-Xmx)";
 
+    private static final String NO_ROOM =
+            "NOREPLY done, but this node has no memory for the reply now: ask for less at once, or raise --memory-budget";
+
     private static final long OK_HASH = Hashing.mix(Hashing.mix(0, SIMPLE), "OK");
     private static final long OK_OTHER = Hashing.mix(0, 1);
 
@@ -61,6 +64,9 @@ public final class ReplyGuard implements Reply {
     private @Nullable RuntimeException lost;
     /** Whether the heap had no room for the reply. */
     private boolean isTooLong;
+
+    private boolean mustBeWhole;
+    private boolean wasDelivered;
 
     /**
      * Creates a guard.
@@ -110,6 +116,16 @@ public final class ReplyGuard implements Reply {
     /** Whether the reply has a receiver. */
     public boolean isHeard() {
         return sink != null;
+    }
+
+    /** Sets whether the next reply is replaced by an error if its receiver has to leave out a part. */
+    public void mustBeWhole(boolean must) {
+        mustBeWhole = must;
+    }
+
+    /** Whether the reply that has ended last, and had to be whole, was given to a receiver. */
+    public boolean wasDelivered() {
+        return wasDelivered;
     }
 
     /** Sets the command's result, whatever the reply says. */
@@ -204,6 +220,13 @@ public final class ReplyGuard implements Reply {
      * @param what the command, for the log
      */
     public void end(Object what) {
+        wasDelivered = sink != null && lost == null && !isTooLong;
+        if (wasDelivered && mustBeWhole && sink != null && sink.isLastCut()) {
+            wasDelivered = false;
+            rewind();
+            owed = 1;
+            write(0, to -> to.error(NO_ROOM));
+        }
         if (isTooLong) {
             isTooLong = false;
             owed = 1;
@@ -223,6 +246,7 @@ public final class ReplyGuard implements Reply {
         }
         sink = null;
         result = null;
+        mustBeWhole = false;
     }
 
     /** Refuses a command on behalf of the node. */

@@ -180,9 +180,16 @@ public final class Answers {
                 touch(replies);
                 return;
             }
+            if (operation.isDeserted()) {
+                desert(operation);
+                return;
+            }
             if (operation.holdsBack && ReplyBytes.isError(reply, WaitingWrites.RELEASED_BEGINS)) {
                 dispatcher.released(operation, true);
                 return;
+            }
+            if (operation.holdsBack && (replies.isClosed() || isInPlaceOfAReply(reply))) {
+                waiting.orphan(operation);
             }
             waiting.endsAtLeader(operation);
             dispatcher.ended(operation);
@@ -199,12 +206,16 @@ public final class Answers {
             } catch (OutOfMemoryError e) {
                 recorded.rewind(0);
                 recorded.error(ReplyGuard.TOO_LONG);
+                waiting.orphan(operation);
             }
             operation.index = index;
             operation.recorded = recorded;
             touch(replies);
             if (!atHead) {
                 done(operation);
+                if (operation.state == State.FAILED) {
+                    waiting.orphan(operation);
+                }
                 return;
             }
             operation.state = State.DONE;
@@ -213,6 +224,10 @@ public final class Answers {
                 pop(replies);
             }
         }
+    }
+
+    private static boolean isInPlaceOfAReply(byte[] reply) {
+        return ReplyBytes.isError(reply, "NOREPLY") || ReplyBytes.isError(reply, "UNKNOWN");
     }
 
     /** Marks a connection to be processed when the turn ends. */
@@ -248,10 +263,22 @@ public final class Answers {
             }
             if (operation.kind == Kind.WRITE && error.startsWith("UNKNOWN")) {
                 metrics.add("writes_failed", 1);
+                waiting.orphan(operation);
                 operation.outcomeUnknown = true;
                 operation.replies.unknownWrites++;
             }
             touch(operation.replies);
+        }
+    }
+
+    /** Ends a write whose client {@linkplain Operation#isDeserted counts as gone}, before it is given anything. */
+    void desert(Operation write) {
+        if (write.state == State.WAITING) {
+            if (write.forward) {
+                replicator.abandoned(write);
+            }
+            waiting.orphan(write);
+            fail(write, "ERR the client has left"); // It is disconnected in place of this.
         }
     }
 
@@ -370,8 +397,9 @@ public final class Answers {
 
     /** Answers the head of a connection's queue if possible now. */
     boolean answer(ReplyQueue replies, Operation head) {
-        if (head.waitsAtLeader && head.state == State.FAILED && replies.isLeaving()) {
-            dispatcher.dropHeldBack(replies); // The leader has ended it because its client leaves.
+        if (head.state == State.FAILED && head.isDeserted()) {
+            dispatcher.dropHeldBack(replies); // It was ended because its client leaves.
+            flush(replies);
             replies.abort();
             return true;
         }
@@ -398,7 +426,11 @@ public final class Answers {
                 RecordedReply recorded = head.recorded;
                 replies.highestIndexShown = Math.max(replies.highestIndexShown, head.index);
                 if (recorded != null) {
+                    replies.guard().mustBeWhole(head.holdsBack);
                     replies.guard().run(sink, reply -> recorded.replay(replies.guard()), "a command");
+                    if (!replies.guard().wasDelivered()) {
+                        waiting.orphan(head);
+                    }
                 }
                 yield true;
             }
@@ -426,6 +458,9 @@ public final class Answers {
             head.abandoned = true;
             dispatcher.dropHeldBack(head.replies);
             replicator.abandoned(head);
+        }
+        if (head.state == State.DONE) {
+            waiting.orphan(head);
         }
         return head.kind != Kind.WRITE || head.state != State.WAITING;
     }

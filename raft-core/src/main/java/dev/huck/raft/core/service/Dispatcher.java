@@ -123,6 +123,8 @@ final class Dispatcher implements ForwardedWrites.Outcome {
                 next.outgoing = forward ? next.command : null;
                 if (forward) {
                     forwarded.sending(next);
+                } else if (next.holdsBack) {
+                    forwarded.mark(next); // It may be committed after it has timed out, and take something.
                 }
                 if (forward && read) {
                     next.settled = true;

@@ -8,7 +8,6 @@ import dev.huck.raft.core.entry.CommandReader;
 import dev.huck.raft.core.entry.Entries;
 import dev.huck.raft.core.host.Metrics;
 import dev.huck.raft.core.machine.CommandContext;
-import dev.huck.raft.core.machine.CommandRunner;
 import dev.huck.raft.core.machine.CommandWatch;
 import dev.huck.raft.core.machine.EngineCommands;
 import dev.huck.raft.core.machine.MachineFault;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
 /** Applies committed entries: has their commands run, in order and with the entry's time and seed. Machine stage only. */
 final class EntryRunner {
     private final MachineState state;
-    private final CommandRunner commands;
     private final Writes writes;
     private final Answers answers;
     private final CommandTimes times;
@@ -33,8 +31,8 @@ final class EntryRunner {
     /**
      * Creates a runner.
      *
-     * @param commands runs those for which no client of this node waits
-     * @param writes runs the others
+     * @param context for all commands
+     * @param writes runs them
      * @param answers takes errors
      * @param wakeups does what they lead to
      * @param rebuild is told of failures
@@ -42,7 +40,7 @@ final class EntryRunner {
      */
     EntryRunner(
             MachineState state,
-            CommandRunner commands,
+            CommandContext context,
             Writes writes,
             Answers answers,
             Wakeups wakeups,
@@ -50,7 +48,6 @@ final class EntryRunner {
             Metrics metrics,
             Runnable changed) {
         this.state = state;
-        this.commands = commands;
         this.writes = writes;
         this.answers = answers;
         this.times = answers.times();
@@ -58,7 +55,7 @@ final class EntryRunner {
         this.rebuild = rebuild;
         this.metrics = metrics;
         this.changed = changed;
-        this.context = commands.newContext();
+        this.context = context;
     }
 
     /**
@@ -145,7 +142,7 @@ final class EntryRunner {
                     operations == null || count >= operations.length ? null : (Operation) operations[count];
             operation = operation == null ? answers.dispatcher().find(calls) : operation;
             if (operation == null || !writes.answer(operation, calls, context)) {
-                commands.run(calls, context, null, commands.nowhere(), null);
+                writes.run(calls, context);
                 times.pause();
             }
             if (context.hasConsequences()) {

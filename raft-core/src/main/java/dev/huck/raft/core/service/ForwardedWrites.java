@@ -64,12 +64,20 @@ final class ForwardedWrites {
 
     /** A command is about to be forwarded. */
     void sending(Operation operation) {
-        boolean isMarked = !state.configuration().members().isEmpty() && state.allWait();
-        if (operation.kind == Kind.WRITE && isMarked) {
-            operation.origin = new Origin(store, ++number);
+        if (mark(operation)) {
             operation.sentIn = gaps;
             sent.put(number, operation);
         }
+    }
+
+    /** Gives a write an origin, if all members can read that. Returns whether it has one now. */
+    boolean mark(Operation operation) {
+        boolean isMarked =
+                operation.kind == Kind.WRITE && !state.configuration().members().isEmpty() && state.allWait();
+        if (isMarked) {
+            operation.origin = new Origin(store, ++number);
+        }
+        return isMarked;
     }
 
     /**

@@ -27,6 +27,7 @@ import dev.huck.raft.core.machine.HeapGuard;
 import dev.huck.raft.core.machine.MachineState;
 import dev.huck.raft.core.machine.Permissions;
 import dev.huck.raft.core.machine.Proposals;
+import dev.huck.raft.core.machine.PutBacks;
 import dev.huck.raft.core.machine.Rebuild;
 import dev.huck.raft.core.machine.ReplicatedPass;
 import dev.huck.raft.core.machine.SnapshotTaker;
@@ -83,6 +84,7 @@ public final class MachineRunner implements ReplicatedMachine {
     private final Preparations preparations;
     private final Rebuild rebuild;
     private final EntryRunner entries;
+    private final PutBacks putBacks;
     private final HeapGuard heap;
     /** Whether the machine's position has changed since the last turn. */
     private boolean moved;
@@ -147,11 +149,12 @@ public final class MachineRunner implements ReplicatedMachine {
                 mail.self());
         this.dispatcher = answers.dispatcher();
         this.preparations = new Preparations(env, shared, this);
-        Writes writes = new Writes(commands, answers);
+        this.putBacks = new PutBacks(stage, () -> LocalClient.ofEngine(shared, this));
+        Writes writes = new Writes(commands, answers, putBacks);
         Wakeups wakeups = new Wakeups(state, writes, answers.waiting(), subscriptions);
         this.rebuild = new Rebuild(stage, inbox::post, state, pass, replicator, this::changed, this::replaced);
-        this.entries =
-                new EntryRunner(state, commands, writes, answers, wakeups, rebuild, shared.metrics(), this::changed);
+        this.entries = new EntryRunner(
+                state, commands.newContext(), writes, answers, wakeups, rebuild, shared.metrics(), this::changed);
         this.agreement = new Agreement(mail, stage, inbox::post, state, env::wallNanos, rebuild::found);
         this.options = options;
         // An engine that neither redirects nor forwards writes proposes them on every node.
@@ -479,6 +482,7 @@ public final class MachineRunner implements ReplicatedMachine {
             shared.metrics().add("entries_applied", Math.max(0, state.index() - appliedIndex));
             appliedIndex = state.index();
         }
+        putBacks.endTurn();
         answers.endTurn(moved);
         audience.endTurn();
         if (users.takeChange()) {

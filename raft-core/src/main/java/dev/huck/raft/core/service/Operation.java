@@ -114,7 +114,7 @@ public final class Operation implements Request {
     @Nullable
     public Command outgoing;
 
-    /** By which the node of its client recognizes a forwarded write in the log. Machine stage, then loop. */
+    /** By which the node of its client recognizes a write in the log that is forwarded, or may wait. Machine stage, then loop. */
     @Nullable
     Origin origin;
 
@@ -179,9 +179,15 @@ public final class Operation implements Request {
     /** Machine stage: whether its client has left, and the leader is told. */
     boolean abandoned;
 
+    /** Machine stage: whether it is known that the machine's reply does not reach the client. */
+    boolean isOrphan;
+
     /** Machine stage: the place in the log of a write that waits for others; null for any other. */
     @Nullable
     CommandId waiting;
+
+    /** Machine stage: whether it has begun to wait for others, under any leader. */
+    boolean hasWaited;
 
     /** Machine stage: whether a forwarded one waits for others. */
     boolean waitsAtLeader;
@@ -324,6 +330,11 @@ public final class Operation implements Request {
     /** Whether its reply is known. Machine stage. */
     boolean isDecided() {
         return state == State.DONE || state == State.FAILED || state == State.GONE;
+    }
+
+    /** Whether it has begun to wait for others, and its client sends no more. That one may be gone, and counts as gone. */
+    boolean isDeserted() {
+        return holdsBack && hasWaited && replies.isLeaving();
     }
 
     /** Whether the loop has to see it. */

@@ -1,10 +1,12 @@
 package dev.huck.raft.core.service;
 
 import dev.huck.raft.core.contract.Replicator;
+import dev.huck.raft.core.entry.Origin;
 import dev.huck.raft.core.env.Environment;
 import dev.huck.raft.core.env.Stage;
 import dev.huck.raft.core.machine.EngineCommands;
 import dev.huck.raft.core.machine.MachineState;
+import dev.huck.raft.core.machine.Orphans;
 import dev.huck.raft.core.session.CommandId;
 import dev.huck.raft.core.session.WaitingCommand;
 import java.util.HashMap;
@@ -62,6 +64,8 @@ final class WaitingWrites {
     /** Those that a sweep has found. */
     private final Set<CommandId> cancelling = new HashSet<>();
 
+    private final Orphans orphans = new Orphans();
+
     private boolean isLooking;
     private boolean isSweeping;
     /** When this node was last served, as far as that was looked at. */
@@ -104,6 +108,7 @@ final class WaitingWrites {
             beginsAtLeader(write, id);
             return;
         }
+        write.hasWaited = true;
         write.waiting = id;
         here.put(id, write);
         write.replies.waiting = id;
@@ -130,6 +135,7 @@ final class WaitingWrites {
 
     /** A forwarded write waits, as the log shows or the leader says; the id is null if the leader does not name it. */
     void beginsAtLeader(Operation write, @Nullable CommandId id) {
+        write.hasWaited = true;
         write.waitsAtLeader = true;
         write.replies.waitingAtLeader = write;
         if (id != null) {
@@ -155,6 +161,32 @@ final class WaitingWrites {
         }
     }
 
+    /** The machine's reply to an operation will not reach its client. This node may still have to run the command. */
+    void orphan(Operation operation) {
+        if (!operation.holdsBack || operation.isOrphan) {
+            return;
+        }
+        operation.isOrphan = true;
+        Origin origin = operation.origin;
+        if (operation.waiting != null) {
+            orphans.add(operation.waiting);
+        } else if (origin != null) {
+            orphans.add(origin);
+        }
+    }
+
+    Orphans orphans() {
+        return orphans;
+    }
+
+    /** An orphan has begun to wait. If it was forwarded, the leader hears over the link that its client has left. */
+    void beginsAsOrphan(CommandId id) {
+        orphans.add(id);
+        if (!replicator.forwards()) {
+            timekeeper.propose(EngineCommands.cancel(id));
+        }
+    }
+
     /** A write that was released is about to be sent again. */
     void startsAgain(Operation write) {
         endsAtLeader(write);
@@ -169,6 +201,7 @@ final class WaitingWrites {
         if (id == null || here.remove(id) == null) {
             return false;
         }
+        orphan(operation);
         if (!id.equals(operation.replies.left)) { // It began to wait only after its client had left.
             timekeeper.propose(EngineCommands.cancel(id));
         }

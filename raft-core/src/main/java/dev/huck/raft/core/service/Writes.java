@@ -5,6 +5,7 @@ import dev.huck.raft.core.entry.CommandReader;
 import dev.huck.raft.core.machine.CommandContext;
 import dev.huck.raft.core.machine.CommandRunner;
 import dev.huck.raft.core.machine.MachineFault;
+import dev.huck.raft.core.machine.PutBacks;
 import dev.huck.raft.core.reply.RecordedReply;
 import dev.huck.raft.core.service.Operation.Kind;
 import dev.huck.raft.core.service.Operation.State;
@@ -23,8 +24,10 @@ final class Writes {
     private final Dispatcher dispatcher;
     private final WaitingWrites waiting;
     private final CommandTimes times;
+    private final PutBacks putBacks;
 
-    Writes(CommandRunner commands, Answers answers) {
+    Writes(CommandRunner commands, Answers answers, PutBacks putBacks) {
+        this.putBacks = putBacks;
         this.commands = commands;
         this.answers = answers;
         this.reads = answers.reads();
@@ -47,16 +50,20 @@ final class Writes {
         }
         dispatcher.ended(write);
         releaseBefore(write);
+        if (write.isDeserted()) {
+            answers.desert(write);
+        }
         if (write.state != State.WAITING) {
             return false; // It was answered with UNKNOWN in its turn, and takes effect now.
         }
         ReplyQueue replies = write.replies;
         boolean atHead = replies.queue.head() == write;
+        replies.guard().mustBeWhole(write.holdsBack);
         times.begin();
         boolean ended = commands.run(call, context, write.responder, replies.guard(), sinkFor(write, atHead));
         times.ran(write);
         if (ended) {
-            answered(write, context.index(), atHead);
+            answered(write, context, atHead);
         } else {
             write.recorded = null;
             waiting.begins(write, new CommandId(context.index(), context.ordinal()));
@@ -65,14 +72,32 @@ final class Writes {
         return true;
     }
 
-    private void answered(Operation write, long index, boolean atHead) {
+    /** Runs a committed command that is not answered here. */
+    void run(CommandReader call, CommandContext context) throws MachineFault {
+        boolean ended = commands.run(call, context, null, commands.nowhere(), null);
+        if (!waiting.orphans().remove(call.origin())) {
+            return;
+        }
+        if (ended) {
+            putBacks.add(context);
+        } else {
+            waiting.beginsAsOrphan(new CommandId(context.index(), context.ordinal()));
+        }
+    }
+
+    private void answered(Operation write, CommandContext context, boolean atHead) {
         ReplyQueue replies = write.replies;
-        replies.highestIndexShown = Math.max(replies.highestIndexShown, index);
+        boolean isDelivered = replies.guard().wasDelivered();
+        replies.highestIndexShown = Math.max(replies.highestIndexShown, context.index());
         answers.touch(replies);
         if (atHead) {
             answers.pop(replies);
         } else {
             Answers.done(write);
+        }
+        if (write.holdsBack && (!isDelivered || write.state == State.FAILED)) {
+            write.isOrphan = true;
+            putBacks.add(context);
         }
     }
 
@@ -86,18 +111,27 @@ final class Writes {
      */
     boolean answerAgain(WaitingCommand command, CommandContext context, boolean mayWait) throws MachineFault {
         Operation write = waiting.get(command.id());
+        if (write != null && write.isDeserted()) {
+            answers.desert(write);
+            write = null;
+        }
         if (write == null) {
-            return commands.runAgain(command, context, mayWait, commands.nowhere(), null);
+            boolean ended = commands.runAgain(command, context, mayWait, commands.nowhere(), null);
+            if (ended && waiting.orphans().remove(command.id())) {
+                putBacks.add(context);
+            }
+            return ended;
         }
         ReplyQueue replies = write.replies;
         boolean atHead = replies.queue.head() == write;
+        replies.guard().mustBeWhole(write.holdsBack);
         if (!commands.runAgain(command, context, mayWait, replies.guard(), sinkFor(write, atHead))) {
             write.recorded = null;
             return false;
         }
         waiting.ends(command.id(), write);
         dispatcher.ended(write);
-        answered(write, context.index(), atHead);
+        answered(write, context, atHead);
         return true;
     }
 

@@ -199,7 +199,9 @@ public final class Shell {
 
     /** Commits one entry with these operations' commands and hands it to the machine stage, which does not run yet. */
     public LogEntry commit(Operation... operations) {
-        LogEntry entry = entry(Arrays.stream(operations).map(o -> o.command).toList());
+        LogEntry entry = entry(
+                Arrays.stream(operations).map(o -> o.command).toList(),
+                Arrays.stream(operations).map(Operation::origin).toList());
         machines.apply(List.of(entry), List.<Operation[]>of(operations));
         return entry;
     }
@@ -237,7 +239,7 @@ public final class Shell {
 
     /** Commits one entry that came from elsewhere. */
     public LogEntry commit(String... commands) {
-        LogEntry entry = entry(Arrays.stream(commands).map(Shell::command).toList());
+        LogEntry entry = entry(Arrays.stream(commands).map(Shell::command).toList(), List.of());
         List<Operation[]> none = new ArrayList<>();
         none.add(null);
         machines.apply(List.of(entry), none);
@@ -252,10 +254,10 @@ public final class Shell {
         return commit(writes.toArray(new Operation[0]));
     }
 
-    private LogEntry entry(List<Command> commands) {
+    private LogEntry entry(List<Command> commands, List<Origin> origins) {
         last++;
-        LogEntry entry =
-                new LogEntry(last, term, Entries.commands(stampsByClock ? wall : 1000 * last, 77 * last, commands));
+        LogEntry entry = new LogEntry(
+                last, term, Entries.commands(stampsByClock ? wall : 1000 * last, 77 * last, commands, origins));
         log.add(entry);
         return entry;
     }

@@ -161,6 +161,20 @@ public final class Storm {
     }
 
     /**
+     * Excludes all other kinds of faults.
+     *
+     * @param kinds as for {@link #without}
+     * @return the storm
+     */
+    public Storm only(String... kinds) {
+        Set<FaultKind> left = EnumSet.noneOf(FaultKind.class);
+        for (String kind : kinds) {
+            left.add(FaultKind.of(kind));
+        }
+        return new Storm(machines, commands, programs, first, count, stateEvery, comparesStates, left);
+    }
+
+    /**
      * Runs all seeds.
      *
      * @throws StormFailure at the first seed that fails

@@ -61,6 +61,7 @@ public final class ReplyBuffer implements ReplySink {
     private int pushed;
 
     private boolean overflowed;
+    private boolean isLastCut;
 
     /** The errors among the replies. They count only when they are sent, as a reply may be taken back until then. */
     private final List<ErrorAt> errors = new ArrayList<>(0);
@@ -128,6 +129,11 @@ public final class ReplyBuffer implements ReplySink {
     }
 
     @Override
+    public boolean isLastCut() {
+        return (isLastCut && !isMuted()) || overflowed;
+    }
+
+    @Override
     public int mark() {
         return length;
     }
@@ -179,6 +185,7 @@ public final class ReplyBuffer implements ReplySink {
         boolean mayBeReplaced = !isMuted() && !overflowed && !isDropped && !(isPush && owed > 0);
         if (count > LONG && mayBeReplaced && length + (long) count > free()) {
             error(noMemory(count + " bytes"));
+            isLastCut = true;
             return;
         }
         if (room(count + Numbers.LONGEST + 5L, 0)) {
@@ -358,6 +365,7 @@ public final class ReplyBuffer implements ReplySink {
         if (isDropped && owed == 0) {
             isDropped = false;
             error(noMemory("more than " + Math.max(LONG, free()) + " bytes"));
+            isLastCut = true;
             return false;
         }
         return !isDropped && !overflowed;
@@ -370,6 +378,7 @@ public final class ReplyBuffer implements ReplySink {
         start = length;
         owed = 1;
         isPush = false;
+        isLastCut = false;
         if (length - longBytes > limit) {
             overflow();
         }

@@ -1,0 +1,241 @@
+package dev.huck.raft.core.service;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Consistency;
+import dev.huck.raft.core.replica.Requests;
+import dev.huck.raft.core.reply.ReplyBytes;
+import dev.huck.raft.core.reply.ReplyGuard;
+import dev.huck.raft.core.testing.Shell.Guest;
+import java.util.List;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** What is taken for a client that does not get it. */
+class PutBackTest extends WithQueue {
+    @Test
+    void pushThatIsInTheLogBeforeTheNewsThatTheClientHasLeftIsNotLost() {
+        Guest gone = shell.connect().send("pop 0");
+        received(gone);
+        gone.session.closed();
+        shell.commit("push a");
+        assertLeft("[a]");
+    }
+
+    @Test
+    void clientThatSendsNoMoreWhileItWaitsGetsNothing() {
+        Guest gone = shell.connect().send("pop 0", "push later");
+        received(gone);
+        shell.commit("push a");
+        gone.session.inputEnded();
+        assertEquals("", received(gone));
+        assertTrue(gone.connection.closed);
+        assertLeft("[a]");
+    }
+
+    @Test
+    void clientThatLeavesBeforeItsCommandIsCommittedTakesNothing() {
+        received(shell.connect().send("push a"));
+        Guest gone = shell.connect().send("pop 0");
+        shell.stage.run();
+        gone.session.closed();
+        assertLeft("[a]");
+    }
+
+    @Test
+    void clientThatSendsNoMoreWhileItsCommandIsSentToTheNextLeaderGetsNothing() {
+        shell.configure(3);
+        Guest gone = shell.connect().send("pop 0");
+        received(gone);
+        shell.beginTerm();
+        shell.commit("push a");
+        shell.stage.run();
+        gone.session.inputEnded();
+        shell.commit(shell.loop.take());
+        assertEquals("", received(gone));
+        assertLeft("[a]");
+    }
+
+    @Test
+    void elementsKeepTheirOrder() {
+        Guest first = shell.connect().send("pop 0");
+        Guest second = shell.connect().send("pop 0");
+        received(second);
+        first.session.closed();
+        second.session.closed();
+        shell.commit("push a", "push b", "push c");
+        assertLeft("[a, b, c]");
+    }
+
+    @Test
+    void nextClientGetsIt() {
+        Guest gone = shell.connect().send("pop 0");
+        Guest next = shell.connect().send("pop 0");
+        received(next);
+        gone.session.closed();
+        shell.commit("push a");
+        assertEquals("$a", received(next));
+        assertLeft("[]");
+    }
+
+    @Test
+    void whatAClientHasGotStaysTaken() {
+        Guest guest = shell.connect().send("pop 0");
+        received(guest);
+        shell.commit("push a");
+        assertEquals("$a", received(guest));
+        guest.session.closed();
+        assertLeft("[]");
+    }
+
+    @Test
+    void commandThatIsCommittedAfterItsTimeoutTakesNothing() {
+        Operation late = timedOut();
+        shell.commit("push a");
+        shell.commitForwarded(late);
+        assertLeft("[a]");
+    }
+
+    /** With Ratis, no node sweeps. */
+    @Test
+    void commandThatBeginsToWaitAfterItsTimeoutIsCancelled() {
+        shell.loop.leadsSince = Long.MAX_VALUE;
+        shell.commitForwarded(timedOut());
+        assertLeft("[]");
+        assertTrue(shell.machines.clients().waiting().isEmpty());
+    }
+
+    @Test
+    void commandThatIsServedBetweenItsTimeoutAndItsCancellationTakesNothing() {
+        shell.commitForwarded(timedOut());
+        shell.commit("push a");
+        assertLeft("[a]");
+    }
+
+    /** Returns what the log has of it. */
+    private Operation timedOut() {
+        shell.configure(3);
+        Guest guest = shell.connect().send("pop 0");
+        shell.stage.run();
+        Operation pop = shell.loop.take();
+        Command command = pop.command;
+        shell.machines.fail(List.of(pop), Requests.UNKNOWN);
+        assertTrue(guest.received().startsWith("-UNKNOWN"));
+        pop.command = command;
+        return pop;
+    }
+
+    @Test
+    void followerPutsBackWhatIsTakenBeforeTheLeaderHearsThatTheClientHasLeft() {
+        Guest gone = waitsAtLeader();
+        Operation pop = gone.session.replies().waitingAtLeader;
+        gone.session.closed();
+        shell.machines.fail(List.of(pop), Requests.UNKNOWN);
+        shell.commit("push a");
+        assertLeft("[a]");
+    }
+
+    @Test
+    void followerPutsBackWhatTheLeaderAnswersAfterTheClientHasLeft() {
+        Guest gone = waitsAtLeader();
+        Operation pop = gone.session.replies().waitingAtLeader;
+        gone.session.inputEnded();
+        relay(pop, reply -> reply.text("a"));
+        assertEquals("", gone.received());
+        shell.commit("push a");
+        assertLeft("[a]");
+    }
+
+    @Test
+    void followerPutsBackWhatDidNotHaveToWait() {
+        Guest gone = forwarding();
+        gone.session.closed();
+        assertPutBackAfter(reply -> reply.text("a"));
+    }
+
+    @Test
+    void followerPutsBackWhatIsTooLongForTheLeaderToSend() {
+        Guest guest = forwarding();
+        assertPutBackAfter(reply -> reply.error(ReplyGuard.TOO_LONG));
+        assertTrue(guest.received().startsWith("-NOREPLY"));
+    }
+
+    private void assertPutBackAfter(Consumer<ReplyBytes> answer) {
+        Operation pop = shell.loop.take();
+        Command command = pop.command;
+        relay(pop, answer);
+        pop.command = command;
+        shell.commit("push a");
+        shell.commitForwarded(pop);
+        assertLeft("[a]");
+    }
+
+    @Test
+    void whatAFollowerHasPassedOnStaysTaken() {
+        Guest guest = waitsAtLeader();
+        relay(guest.session.replies().waitingAtLeader, reply -> reply.text("a"));
+        assertEquals("$a", guest.received());
+        guest.session.closed();
+        shell.commit("push a");
+        assertLeft("[]");
+    }
+
+    private void relay(Operation forwarded, Consumer<ReplyBytes> answer) {
+        ReplyBytes reply = new ReplyBytes();
+        answer.accept(reply);
+        shell.machines.relayed(forwarded, 0, reply.take().get(0));
+        shell.stage.run();
+    }
+
+    /** Only the client's node knows what the client has got. */
+    @Test
+    void nothingIsPutBackForTheClientOfAnotherNode() {
+        shell.commit("pop 0", "push a");
+        assertLeft("[]");
+    }
+
+    @Test
+    void machineThatIsRebuiltPutsNothingBackTwice() {
+        pushThatIsInTheLogBeforeTheNewsThatTheClientHasLeftIsNotLost();
+        shell.machines.standsAlone(1, 0, false);
+        shell.stage.pass(1_000_000_000L);
+        shell.replayAfter(0);
+        assertLeft("[a]");
+    }
+
+    @Test
+    void writeThatIsRefusedIsSentAgain() {
+        failToPutBack("CLUSTERDOWN no leader");
+        assertLeft("[a]");
+    }
+
+    @Test
+    void writeThatMayBeDoneIsNotSentAgain() {
+        failToPutBack(Requests.UNKNOWN);
+        assertLeft("[]");
+    }
+
+    private void failToPutBack(String error) {
+        Guest gone = shell.connect().send("pop 0");
+        received(gone);
+        gone.session.closed();
+        shell.commit("push a");
+        shell.stage.run();
+        Operation unpop = shell.loop.submitted.stream()
+                .filter(each -> each.command.name().equals("unpop"))
+                .findFirst()
+                .orElseThrow();
+        shell.loop.submitted.remove(unpop);
+        shell.machines.fail(List.of(unpop), error);
+        shell.stage.run();
+        shell.stage.pass(1_000_000_000L);
+    }
+
+    private void assertLeft(String elements) {
+        Guest other = shell.connect();
+        received(other);
+        assertEquals("$" + elements, other.read(Consistency.LOW, "all").received());
+    }
+}
