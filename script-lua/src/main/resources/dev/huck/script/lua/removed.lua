@@ -1,46 +1,48 @@
 -- Entries that a script has removed. Their room stays in the table, and next passes over any amount of it in one step. Lua does not
 -- tell how much there is, so each nil that is stored counts as such an entry. The steps that this takes also bound that room.
 --
--- Lua reclaims the room by building the table anew, no larger than needed. If keys come and go in one that is just full, it does that
--- for each new key, in one step. A script can tell: next takes a removed key only until then. So one of them is kept as a witness.
+-- Lua reclaims the room by rebuilding the table, in one step and with no more room than needed. So if keys come and go in a table
+-- whose size is a power of two, or just below, it rebuilds the table for nearly every new key.
 local sandbox = ...
-local spend = sandbox.spend
-local helpers = sandbox.helpers
-local min, next, pcall, rawget, setmetatable, type = math.min, next, pcall, rawget, setmetatable, type
+local helpers, spend = sandbox.helpers, sandbox.spend
+local abs, frexp, ldexp, next, rawget, setmetatable, type = math.abs, math.frexp, math.ldexp, next, rawget, setmetatable, type
 
 local ENTRIES = 64 -- as many count as a step
-local SOON, LATE = 16, 4096 -- removals until the witness is asked: after a rebuild, and at most
-local REBUILT = 8 -- steps for each entry of a table that has been built anew, perhaps several times
+local FIRST = 16 -- removals until the first look at a table's size; each later one comes after twice as many
+local REBUILT = 3 -- steps for each entry of a table that is rebuilt
 local WEAK = {__mode = "k"}
 
 local removed -- how many, for each table
 local reached -- the key that next has last returned, for each of these tables
-local witnesses -- for each table from which many were removed: a key, and when to ask for it
+local looks -- the last one at each table: its size, and the key that was being removed
 local isUsed = true
 
 function sandbox.forgetRemoved()
   if isUsed then
-    removed, reached, witnesses, isUsed = setmetatable({}, WEAK), setmetatable({}, WEAK), setmetatable({}, WEAK), false
+    removed, reached, looks, isUsed = setmetatable({}, WEAK), setmetatable({}, WEAK), setmetatable({}, WEAK), false
   end
 end
 
--- Counts a rebuild if there has been one, and makes a key that is about to be removed the next witness.
-local function watch(table, key, count)
-  local last = witnesses[table]
-  if (last and count < last.due) or rawget(table, key) == nil then
+-- The entries that are not part of its list.
+local function size(table)
+  local entries = 0
+  for _ in next, table do
+    entries = entries + 1
+  end
+  return entries - (rawget(table, 1) == nil and 0 or #table)
+end
+
+-- Counts the rebuilds since the last look, if new keys have taken the place of those that were removed.
+local function look(table, key, removals)
+  if rawget(table, key) == nil then
     return
   end
-  local interval = SOON
-  if last and pcall(next, table, last.key) then
-    interval = min(2 * last.interval, LATE)
-  elseif last then
-    local entries = 0
-    for _ in next, table do
-      entries = entries + 1
-    end
-    spend(REBUILT * entries)
+  local last, entries = looks[table], sandbox.aside(size, table) or 0
+  looks[table] = {entries = entries, key = key}
+  if last and entries > 1 and abs(entries - last.entries) <= removals / 4 and rawget(table, last.key) == nil then
+    local _, bits = frexp(entries - 1)
+    spend(removals * REBUILT * entries / (ldexp(1, bits) - entries + 1))
   end
-  witnesses[table] = {key = key, interval = interval, due = count + interval}
 end
 
 -- A value is about to be stored in a table.
@@ -48,8 +50,8 @@ function helpers.STORED(table, key, value)
   if value == nil and type(table) == "table" then
     local count = (removed[table] or 0) + 1
     removed[table], isUsed = count, true
-    if count % SOON == 0 then
-      watch(table, helpers.HANDLES[key] or key, count)
+    if count % FIRST == 0 and frexp(count) == 0.5 then
+      look(table, helpers.HANDLES[key] or key, count / 2)
     end
   end
 end

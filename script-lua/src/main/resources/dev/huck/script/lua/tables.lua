@@ -70,7 +70,7 @@ end
 
 function tables.remove(list, place)
   place = place and int(place)
-  stored(list, place, nil)
+  stored(list, nil, nil) -- without a key, as the list only gets shorter
   return remove(list, type(place) == "number" and place > 0 and moving(list, place) or place)
 end
 

@@ -95,11 +95,30 @@ class StepsTest extends WithEngine {
 
     /** With 4,095 entries and a new one it is just full; with 3,000 it has room. */
     @ParameterizedTest
-    @ValueSource(strings = {"t[-i - size] = 1 t[-i] = nil", "rawset(t, -i - size, 1) rawset(t, -i, nil)"})
-    void tableThatIsBuiltAnewForEachKeyCounts(String slide) throws IOException {
+    @ValueSource(
+            strings = {
+                "t[-i - size] = 1 t[-i] = nil",
+                "rawset(t, -i - size, 1) rawset(t, -i, nil)",
+                "t['k' .. i] = 1 t[-i] = nil"
+            })
+    void tableThatIsRebuiltForEachKeyCounts(String slide) throws IOException {
         String window = "local t, size = {}, %d for i = 1, size do t[-i] = 1 end";
         assertTrue(turns(window.formatted(4095), slide, 2000) < 1000);
         assertEquals(2000, turns(window.formatted(3000), slide, 2000));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "t[-i] = 1 | t[-i] = nil",
+                "t[-i] = 1 | t[-i] = nil t[-i] = 2",
+                "t[-i] = 1 | t[-1] = nil t[-1] = 2",
+                "t[-i] = 1 | t[i] = nil",
+                "t[i] = 1  | t[-i] = 1 t[-i] = nil"
+            })
+    void removingFromAFullTableIsCheapWithoutNewKeys(String fill, String work) throws IOException {
+        assertEquals(2000, turns("local t = {} for i = 1, 4096 do " + fill + " end", work, 2000));
     }
 
     @Test
