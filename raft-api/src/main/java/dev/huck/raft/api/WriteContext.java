@@ -101,10 +101,10 @@ public interface WriteContext extends ReadContext {
     /**
      * Says how to put back what this command has taken. The cluster hears only after a moment that a client has left, so a command
      * may be served in between. If the client's node finds that it can't pass the reply on, it sends these writes, one after the
-     * other and each once at most. Other commands may run before and between them.
+     * other and each at most once. Other commands may run before and between them.
      *
      * <p>Has no effect where the command could not {@linkplain #await wait}. The reply to a {@linkplain Applier#prepare
-     * prepared} command, or to one of an in-process {@link Client}, counts as passed on once that has it.
+     * prepared} command, or to one of an in-process {@link Client}, counts as delivered once the engine or that client has it.
      *
      * @param writes gives commands of the machine, which run with all rights: several if one would be too long for a node to take.
      *     Called only on that node, before the next command runs, and must change nothing

@@ -16,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command that puts back what a pop has taken for a client that did not get it. Unlike a push it is taken when memory is full, and
- * gives a key that has gone with its last element its time to live again.
+ * A command that puts back what a pop has taken for a client that did not get it. Unlike a push, it is accepted when memory is
+ * full, and restores the time to live of a key that was deleted with its last element.
  */
 public final class PutBack {
     private static final int FIRST_WORD = 3;

@@ -100,7 +100,7 @@ public final class Entries {
     }
 
     /**
-     * An entry of commands, some of which were forwarded. Only nodes that speak protocol 3 can read origins.
+     * An entry of commands, some of which have origins. Only nodes that speak protocol 3 can read those.
      *
      * @param stamp the leader's
      * @param seed the leader's

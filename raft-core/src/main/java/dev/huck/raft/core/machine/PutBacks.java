@@ -16,6 +16,8 @@ import org.slf4j.LoggerFactory;
 public final class PutBacks {
     private static final Logger LOG = LoggerFactory.getLogger(PutBacks.class);
     private static final long RETRY_NANOS = 200_000_000L;
+    /** For a minute. Any later, the data may have been deleted on purpose. */
+    private static final int ATTEMPTS = 300;
     /** After these nothing was done, and the next attempt may succeed. After {@code UNKNOWN} it could put a thing back twice. */
     private static final List<String> RETRIED = List.of("CLUSTERDOWN ", "BUSY ", "MACHINE ");
 
@@ -51,11 +53,11 @@ public final class PutBacks {
     /** Sends what was added in this turn. */
     public void endTurn() {
         while (!unsent.isEmpty()) {
-            send(unsent.pop(), 0);
+            send(unsent.pop(), 0, 1);
         }
     }
 
-    private void send(List<Command> writes, int next) {
+    private void send(List<Command> writes, int next, int attempt) {
         if (next == writes.size()) {
             return;
         }
@@ -64,16 +66,20 @@ public final class PutBacks {
         var unused = client.send(write).thenAccept(result -> {
             client.close();
             if (result instanceof Result.Error error) {
-                if (RETRIED.stream().anyMatch(error.message()::startsWith)) {
-                    stage.schedule(RETRY_NANOS, () -> send(writes, next));
+                boolean isRetried = attempt < ATTEMPTS && RETRIED.stream().anyMatch(error.message()::startsWith);
+                if (attempt == 1 || !isRetried) { // A node that is stopping makes no second attempt.
+                    LOG.warn(
+                            "can't put back what was taken for a client that did not get it{}: '{}' was answered: {}",
+                            isRetried ? ", retrying" : "",
+                            write.name(),
+                            error.message());
+                }
+                if (isRetried) {
+                    stage.schedule(RETRY_NANOS, () -> send(writes, next, attempt + 1));
                     return;
                 }
-                LOG.warn(
-                        "what was taken for a client that did not get it may be lost: '{}' was answered: {}",
-                        write.name(),
-                        error.message());
             }
-            stage.schedule(0, () -> send(writes, next + 1));
+            stage.schedule(0, () -> send(writes, next + 1, 1));
         });
     }
 }

@@ -277,6 +277,7 @@ public final class Answers {
             if (write.forward) {
                 replicator.abandoned(write);
             }
+            dispatcher.dropHeldBack(write.replies);
             waiting.orphan(write);
             fail(write, "ERR the client has left"); // It is disconnected in place of this.
         }
@@ -400,7 +401,7 @@ public final class Answers {
         if (head.state == State.FAILED && head.isDeserted()) {
             dispatcher.dropHeldBack(replies); // It was ended because its client leaves.
             flush(replies);
-            replies.abort();
+            replies.hangUp();
             return true;
         }
         ReplySink sink = replies.sink();

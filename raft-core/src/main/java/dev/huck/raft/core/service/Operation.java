@@ -332,7 +332,7 @@ public final class Operation implements Request {
         return state == State.DONE || state == State.FAILED || state == State.GONE;
     }
 
-    /** Whether it has begun to wait for others, and its client sends no more. That one may be gone, and counts as gone. */
+    /** Whether it has begun to wait for others, and its client sends no more. Such a client may be gone, and is treated as gone. */
     boolean isDeserted() {
         return holdsBack && hasWaited && replies.isLeaving();
     }

@@ -95,6 +95,9 @@ public final class ReplyQueue {
     /** Whether there are replies since the last flush. */
     private boolean unsent;
 
+    /** Whether a command got no reply, so that none may follow while the connection closes. */
+    private boolean hasHungUp;
+
     private int answered;
     private long answeredBytes;
 
@@ -208,10 +211,16 @@ public final class ReplyQueue {
 
     // ---- the machine stage
 
+    /** Closes the connection in place of a reply. */
+    void hangUp() {
+        hasHungUp = true;
+        abort();
+    }
+
     /** Returns the receiver of replies; null once the client is gone. */
     @Nullable
     ReplySink sink() {
-        return closed ? null : connection.replies();
+        return closed || hasHungUp ? null : connection.replies();
     }
 
     /**

@@ -179,8 +179,8 @@ final class WaitingWrites {
         return orphans;
     }
 
-    /** An orphan has begun to wait. If it was forwarded, the leader hears over the link that its client has left. */
-    void beginsAsOrphan(CommandId id) {
+    /** An orphan has to wait. If it was forwarded, the leader hears over the link that its client has left. */
+    void orphanWaits(CommandId id) {
         orphans.add(id);
         if (!replicator.forwards()) {
             timekeeper.propose(EngineCommands.cancel(id));

@@ -75,13 +75,16 @@ final class Writes {
     /** Runs a committed command that is not answered here. */
     void run(CommandReader call, CommandContext context) throws MachineFault {
         boolean ended = commands.run(call, context, null, commands.nowhere(), null);
-        if (!waiting.orphans().remove(call.origin())) {
-            return;
+        if (waiting.orphans().remove(call.origin())) {
+            orphanRan(new CommandId(context.index(), context.ordinal()), ended, context);
         }
+    }
+
+    private void orphanRan(CommandId id, boolean ended, CommandContext context) {
         if (ended) {
             putBacks.add(context);
         } else {
-            waiting.beginsAsOrphan(new CommandId(context.index(), context.ordinal()));
+            waiting.orphanWaits(id);
         }
     }
 
@@ -117,8 +120,8 @@ final class Writes {
         }
         if (write == null) {
             boolean ended = commands.runAgain(command, context, mayWait, commands.nowhere(), null);
-            if (ended && waiting.orphans().remove(command.id())) {
-                putBacks.add(context);
+            if (waiting.orphans().remove(command.id())) {
+                orphanRan(command.id(), ended, context);
             }
             return ended;
         }

@@ -32,6 +32,7 @@ class PutBackTest extends WithQueue {
         gone.session.inputEnded();
         assertEquals("", received(gone));
         assertTrue(gone.connection.closed);
+        assertEquals(0, gone.connection.replies().mark(), "a later reply would be taken for that of the pop");
         assertLeft("[a]");
     }
 
