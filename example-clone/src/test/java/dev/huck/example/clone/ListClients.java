@@ -12,9 +12,7 @@ import dev.huck.raft.testkit.linear.Model;
 import dev.huck.raft.testkit.linear.Operation;
 import dev.huck.raft.testkit.storm.program.StormProgram;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
@@ -45,17 +43,21 @@ final class ListClients implements StormProgram {
     /**
      * One letter for each element.
      *
-     * @param undelivered what each pop without an answer has taken, by the letter of its call
+     * @param undelivered for each call of the round, what it has taken without an answer, or a space
      */
-    private record Lists(String todo, String done, Map<Character, String> undelivered) {
+    private record Lists(String todo, String done, String undelivered) {
         Lists with(String todo, String done) {
             return new Lists(todo, done, undelivered);
         }
 
-        Lists holding(Call pop, String element) {
-            Map<Character, String> all = new HashMap<>(undelivered);
-            all.put(pop.element, element);
-            return new Lists(todo, done, all);
+        String heldBy(Call pop) {
+            return String.valueOf(undelivered.charAt(pop.element - 'a')).strip();
+        }
+
+        Lists holding(Call pop, char element) {
+            char[] all = undelivered.toCharArray();
+            all[pop.element - 'a'] = element;
+            return new Lists(todo, done, new String(all));
         }
     }
 
@@ -152,11 +154,17 @@ final class ListClients implements StormProgram {
     private static final class TwoLists implements Model<Lists, Call, String> {
         @Override
         public Lists initial() {
-            return new Lists("", "", Map.of());
+            return new Lists("", "", " ".repeat(ROUND));
         }
 
         @Override
         public Lists step(Lists lists, Call call, String output) {
+            Lists next = next(lists, call, output);
+            // A call without an answer need not happen at all. Trying those that change nothing takes minutes.
+            return output == null && lists.equals(next) ? null : next;
+        }
+
+        private static Lists next(Lists lists, Call call, String output) {
             String todo = lists.todo;
             String done = lists.done;
             return switch (call.kind) {
@@ -165,7 +173,7 @@ final class ListClients implements StormProgram {
                 case POP -> replying(first(todo), output, lists.with(rest(todo), done));
                 case POP_DONE -> replying(first(done), output, lists.with(todo, rest(done)));
                 case WAIT_AND_POP -> popped(lists, call, output);
-                case PUT_BACK -> lists.with(todo, lists.undelivered.getOrDefault(call.element, "") + done);
+                case PUT_BACK -> lists.with(todo, lists.heldBy(call) + done).holding(call, ' ');
                 case WAIT_AND_MOVE ->
                     replying(first(todo), output, lists.with(rest(todo), todo.isEmpty() ? done : done + first(todo)));
             };
@@ -175,7 +183,7 @@ final class ListClients implements StormProgram {
         private static Lists popped(Lists lists, Call call, String output) {
             Lists next = lists.with(lists.todo, rest(lists.done));
             if (output == null) {
-                return lists.done.isEmpty() ? next : next.holding(call, first(lists.done));
+                return lists.done.isEmpty() ? next : next.holding(call, lists.done.charAt(0));
             }
             return output.equals(NIL) == lists.done.isEmpty() ? next : null;
         }
