@@ -3,6 +3,9 @@ package dev.huck.example.clone;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.huck.example.clone.data.Settings;
 import dev.huck.example.clone.transactions.InDatabase;
 import dev.huck.example.clone.transactions.Transaction;
@@ -21,9 +24,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.slf4j.LoggerFactory;
 
 /** The clone on simulated clusters in which much goes wrong, and bugs planted in it that they have to show. */
 @Tag("long")
@@ -41,6 +47,20 @@ class CloneStormTest {
     private static final int SEEDS = Integer.getInteger("huck.storm.seeds", 20);
 
     private final AtomicInteger checks = new AtomicInteger();
+
+    private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
+    private final Logger putBacks = (Logger) LoggerFactory.getLogger("dev.huck.raft.core.machine.PutBacks");
+
+    @BeforeEach
+    void listen() {
+        warnings.start();
+        putBacks.addAppender(warnings);
+    }
+
+    @AfterEach
+    void stopListening() {
+        putBacks.detachAppender(warnings);
+    }
 
     /** With expiry, eviction and scripts. */
     @Test
@@ -93,9 +113,16 @@ class CloneStormTest {
     }
 
     private Storm leaving(Supplier<Machine> machines, boolean pushesAtOnce) {
-        return Storm.of(machines)
-                .comparingStatesEvery(0)
-                .programs(random -> List.of(new LeavingClients(pushesAtOnce, checks::incrementAndGet)));
+        return Storm.of(machines).comparingStatesEvery(0).programs(random -> {
+            warnings.list.clear();
+            return List.of(new LeavingClients(pushesAtOnce, checks::incrementAndGet, this::sessionHasEnded));
+        });
+    }
+
+    /** In some storms, sessions last only a second. A write whose outcome is unknown by then can't be sent again. */
+    private boolean sessionHasEnded() {
+        return !warnings.list.isEmpty()
+                && warnings.list.remove(0).getFormattedMessage().contains("NOSESSION");
     }
 
     /** A node that dies puts nothing back. */

@@ -7,6 +7,7 @@ import dev.huck.raft.testkit.storm.program.StormProgram;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Clients in a storm that wait for an element, each time at another list, until they give up, or their node or its leader goes. An
@@ -21,6 +22,7 @@ final class LeavingClients implements StormProgram {
 
     private final boolean pushesAtOnce;
     private final Runnable checked;
+    private final BooleanSupplier wasReported;
     private final Deque<String> left = new ArrayDeque<>();
     private final Deque<String> pushed = new ArrayDeque<>();
     private int lists;
@@ -33,8 +35,10 @@ final class LeavingClients implements StormProgram {
      *
      * @param pushesAtOnce false to push only after the storm, when the leader knows of every node that has died
      * @param checked is told of each element that is still there
+     * @param wasReported is asked about each that is not: whether a node has said that it could not put one back
      */
-    LeavingClients(boolean pushesAtOnce, Runnable checked) {
+    LeavingClients(boolean pushesAtOnce, Runnable checked, BooleanSupplier wasReported) {
+        this.wasReported = wasReported;
         this.pushesAtOnce = pushesAtOnce;
         this.checked = checked;
     }
@@ -71,7 +75,7 @@ final class LeavingClients implements StormProgram {
         }
         if (command.name().equals("rpush")) {
             pushed.add(command.string(0));
-        } else if (command.name().equals("lpop")) {
+        } else if (command.name().equals("lpop") && (answer != null || !wasReported.getAsBoolean())) {
             assertEquals("job", answer, "an element of " + command.string(0) + " was taken for a client that had left");
             checked.run();
         }

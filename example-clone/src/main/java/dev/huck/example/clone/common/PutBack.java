@@ -23,7 +23,7 @@ public final class PutBack {
     private static final int FIRST_WORD = 3;
     /** A reply that was too long for a node would be too long as one command. */
     private static final int BYTES_A_COMMAND = 256 << 10;
-    /** As a node counts a word beside its bytes, and more. */
+    /** So that many empty elements count too. */
     private static final int BYTES_A_WORD = 16;
 
     private final Database database;
@@ -63,7 +63,7 @@ public final class PutBack {
      *
      * @param from what was at the key before
      * @param taken in that order
-     * @param words stand for one of them in a command
+     * @param words gives the arguments that stand for an element
      */
     public <E> void prepare(
             WriteContext context, byte[] key, Value from, List<E> taken, Function<E, List<byte[]>> words) {

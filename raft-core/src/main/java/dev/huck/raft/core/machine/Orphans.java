@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * in the log if it waits there, and else by its origin. Machine stage only.
  */
 public final class Orphans {
-    /** Most are cancelled before they take anything, and stay here. By default a node has a third as many clients at most. */
+    /** Most are cancelled before they take anything, and stay here. The oldest are forgotten. */
     private static final int MOST = 1 << 15;
 
     private final Set<Object> known = new LinkedHashSet<>();

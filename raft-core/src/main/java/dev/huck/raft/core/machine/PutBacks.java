@@ -1,30 +1,47 @@
 package dev.huck.raft.core.machine;
 
+import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Answer.Outcome;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.WriteContext;
 import dev.huck.raft.core.env.Stage;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the writes that {@linkplain WriteContext#ifUndelivered put back} what was taken for nobody. Machine stage only. */
+/**
+ * Sends the writes that {@linkplain WriteContext#ifUndelivered put back} what was taken for nobody. They go one at a time through a
+ * client session, so that one whose outcome is unknown can be sent again. Machine stage only.
+ */
 public final class PutBacks {
     private static final Logger LOG = LoggerFactory.getLogger(PutBacks.class);
     private static final long RETRY_NANOS = 200_000_000L;
-    /** For a minute. Any later, the data may have been deleted on purpose. */
+    /** For a minute at least. Much later, the data may have been deleted on purpose. */
     private static final int ATTEMPTS = 300;
-    /** After these nothing was done, and the next attempt may succeed. After {@code UNKNOWN} it could put a thing back twice. */
-    private static final List<String> RETRIED = List.of("CLUSTERDOWN ", "BUSY ", "MACHINE ");
+
+    private static final Command OPEN = Command.of("RAFT", "SESSION", "OPEN");
 
     private final Stage stage;
     private final Supplier<Client> clients;
-    /** The newest first, which restores the order of what was taken from one end of a queue. */
-    private final Deque<List<Command>> unsent = new ArrayDeque<>();
+    /** Of this turn. The newest first, which restores the order of what was taken from one end of a queue. */
+    private final Deque<List<Command>> added = new ArrayDeque<>();
+    /** The first is being sent. */
+    private final Deque<Command> unanswered = new ArrayDeque<>();
+
+    /** 0 while there is none. */
+    private long session;
+
+    private long number;
+    private int failures;
+    /** Whether an earlier attempt to send the first one may have been executed. */
+    private boolean mayBeDone;
 
     /**
      * Creates the object.
@@ -44,7 +61,7 @@ public final class PutBacks {
             return;
         }
         try {
-            unsent.push(List.copyOf(writes.get()));
+            added.push(List.copyOf(writes.get()));
         } catch (RuntimeException e) {
             LOG.error("the machine failed to say how to put back what it took at index {}", context.index(), e);
         }
@@ -52,34 +69,101 @@ public final class PutBacks {
 
     /** Sends what was added in this turn. */
     public void endTurn() {
-        while (!unsent.isEmpty()) {
-            send(unsent.pop(), 0, 1);
+        if (added.isEmpty()) {
+            return;
+        }
+        boolean wasIdle = unanswered.isEmpty();
+        added.forEach(unanswered::addAll);
+        added.clear();
+        if (wasIdle) {
+            send();
         }
     }
 
-    private void send(List<Command> writes, int next, int attempt) {
-        if (next == writes.size()) {
+    /** The node is stopping. */
+    public void stop() {
+        giveUp("the node is stopping");
+    }
+
+    private void send() {
+        Command write = unanswered.peek();
+        if (write != null) {
+            ask(session == 0 ? OPEN : inSession(write), session == 0 ? this::opened : this::answered);
+        } else if (session != 0) {
+            Proposals.send(clients.get(), Command.of("RAFT", "SESSION", "CLOSE", session));
+            session = 0;
+        }
+    }
+
+    private Command inSession(Command write) {
+        List<Object> words = new ArrayList<>(List.of("SESSION", "DO", session, number, number, write.typedName()));
+        for (int i = 0; i < write.count(); i++) {
+            words.add(write.bytes(i));
+        }
+        return Command.of("RAFT", words.toArray());
+    }
+
+    private void ask(Command command, Consumer<Answer> then) {
+        Client client = clients.get();
+        var unused = client.ask(command).thenAccept(answer -> {
+            client.close();
+            stage.schedule(0, () -> then.accept(answer));
+        });
+    }
+
+    private void opened(Answer answer) {
+        if (answer.result() instanceof Result.Int id) {
+            session = id.value();
+            number = 1;
+            send();
+        } else {
+            retry(answer);
+        }
+    }
+
+    private void answered(Answer answer) {
+        String error = answer.result() instanceof Result.Error failure ? failure.message() : "";
+        boolean hasEnded = answer.outcome() == Outcome.REFUSED && error.startsWith("NOSESSION ");
+        session = hasEnded ? 0 : session;
+        if (answer.outcome() != Outcome.ANSWERED && !(hasEnded && mayBeDone)) {
+            mayBeDone |= answer.outcome() == Outcome.UNKNOWN;
+            retry(answer);
             return;
         }
-        Command write = writes.get(next);
-        Client client = clients.get();
-        var unused = client.send(write).thenAccept(result -> {
-            client.close();
-            if (result instanceof Result.Error error) {
-                boolean isRetried = attempt < ATTEMPTS && RETRIED.stream().anyMatch(error.message()::startsWith);
-                if (attempt == 1 || !isRetried) { // A node that is stopping makes no second attempt.
-                    LOG.warn(
-                            "can't put back what was taken for a client that did not get it{}: '{}' was answered: {}",
-                            isRetried ? ", retrying" : "",
-                            write.name(),
-                            error.message());
-                }
-                if (isRetried) {
-                    stage.schedule(RETRY_NANOS, () -> send(writes, next, attempt + 1));
-                    return;
-                }
-            }
-            stage.schedule(0, () -> send(writes, next + 1, 1));
-        });
+        if (!error.isEmpty()) {
+            warn(1, error);
+        }
+        unanswered.poll();
+        next();
+        send();
+    }
+
+    private void retry(Answer answer) {
+        if (++failures < ATTEMPTS) {
+            stage.schedule(RETRY_NANOS, this::send);
+        } else {
+            giveUp(answer.result().toString());
+        }
+    }
+
+    private void giveUp(String why) {
+        if (!unanswered.isEmpty()) {
+            warn(unanswered.size(), why);
+            unanswered.clear();
+            next();
+        }
+    }
+
+    private void next() {
+        number++;
+        failures = 0;
+        mayBeDone = false;
+    }
+
+    private static void warn(int writes, String why) {
+        LOG.warn(
+                "what was taken for clients that did not get it may be lost ({} writes to put it back): {}",
+                writes,
+                why);
     }
 }

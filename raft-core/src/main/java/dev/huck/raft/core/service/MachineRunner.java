@@ -452,6 +452,7 @@ public final class MachineRunner implements ReplicatedMachine {
         inbox.post(agreement::stop);
         inbox.post(answers::stop);
         inbox.post(preparations::close);
+        inbox.post(putBacks::stop);
         // After the end of the turn, so that replies are still sent.
         inbox.post(() -> stage.execute(() -> {
             stage.close();

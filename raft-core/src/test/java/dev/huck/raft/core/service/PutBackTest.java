@@ -12,6 +12,8 @@ import dev.huck.raft.core.testing.Shell.Guest;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is taken for a client that does not get it. */
 class PutBackTest extends WithQueue {
@@ -77,8 +79,8 @@ class PutBackTest extends WithQueue {
         received(next);
         gone.session.closed();
         shell.commit("push a");
-        assertEquals("$a", received(next));
         assertLeft("[]");
+        assertEquals("$a", received(next));
     }
 
     @Test
@@ -206,37 +208,73 @@ class PutBackTest extends WithQueue {
         assertLeft("[a]");
     }
 
-    @Test
-    void writeThatIsRefusedIsSentAgain() {
-        failToPutBack("CLUSTERDOWN no leader");
+    @ParameterizedTest
+    @ValueSource(strings = {"CLUSTERDOWN no leader", Requests.UNKNOWN})
+    void writeThatWasNotDoneIsSentAgain(String error) {
+        fail(unpop(), error);
         assertLeft("[a]");
     }
 
     @Test
-    void writeThatMayBeDoneIsNotSentAgain() {
-        failToPutBack(Requests.UNKNOWN);
-        assertLeft("[]");
+    void writeThatWasDoneWithoutAnAnswerIsNotDoneAgain() {
+        doneWithoutAnAnswer();
+        assertLeft("[a]");
     }
 
-    private void failToPutBack(String error) {
+    @Test
+    void writeThatMayBeDoneIsNotSentInAnotherSession() {
+        Command done = doneWithoutAnAnswer();
+        Operation again = shell.loop.take();
+        shell.connect().send("raft session close " + done.string(2));
+        shell.commitAll();
+        shell.commit(again);
+        assertLeft("[a]");
+    }
+
+    private Command doneWithoutAnAnswer() {
+        Operation unpop = unpop();
+        Command command = unpop.command;
+        fail(unpop, Requests.UNKNOWN);
+        unpop.command = command;
+        shell.commitForwarded(unpop);
+        return command;
+    }
+
+    @Test
+    void sessionIsClosedAfterwards() {
+        pushThatIsInTheLogBeforeTheNewsThatTheClientHasLeftIsNotLost();
+        assertEquals(0, shell.machines.clients().sessions().size());
+    }
+
+    /** Returns the write that puts an element back, which is not committed. */
+    private Operation unpop() {
         Guest gone = shell.connect().send("pop 0");
         received(gone);
         gone.session.closed();
         shell.commit("push a");
+        settle();
+        shell.commitAll();
+        settle();
+        return shell.loop.take();
+    }
+
+    private void fail(Operation write, String error) {
+        shell.machines.fail(List.of(write), error);
+        settle();
+        settle();
+    }
+
+    private void settle() {
         shell.stage.run();
-        Operation unpop = shell.loop.submitted.stream()
-                .filter(each -> each.command.name().equals("unpop"))
-                .findFirst()
-                .orElseThrow();
-        shell.loop.submitted.remove(unpop);
-        shell.machines.fail(List.of(unpop), error);
-        shell.stage.run();
-        shell.stage.pass(1_000_000_000L);
+        shell.stage.pass(200_000_000);
     }
 
     private void assertLeft(String elements) {
         Guest other = shell.connect();
-        received(other);
+        do {
+            received(other);
+            settle();
+        } while (!shell.loop.submitted.isEmpty());
         assertEquals("$" + elements, other.read(Consistency.LOW, "all").received());
     }
 }
