@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -31,9 +32,9 @@ public final class PutBacks {
     private final Stage stage;
     private final Supplier<Client> clients;
     /** Of this turn. The newest first, which restores the order of what was taken from one end of a queue. */
-    private final Deque<List<Command>> added = new ArrayDeque<>();
+    private final Deque<List<Write>> added = new ArrayDeque<>();
     /** The first is being sent. */
-    private final Deque<Command> unanswered = new ArrayDeque<>();
+    private final Deque<Write> unanswered = new ArrayDeque<>();
 
     /** 0 while there is none. */
     private long session;
@@ -42,6 +43,9 @@ public final class PutBacks {
     private int failures;
     /** Whether an earlier attempt to send the first one may have been executed. */
     private boolean mayBeDone;
+
+    /** A command that puts back what was taken at an index of the log. */
+    private record Write(Command command, long index) {}
 
     /**
      * Creates the object.
@@ -61,7 +65,9 @@ public final class PutBacks {
             return;
         }
         try {
-            added.push(List.copyOf(writes.get()));
+            added.push(writes.get().stream()
+                    .map(command -> new Write(Objects.requireNonNull(command), context.index()))
+                    .toList());
         } catch (RuntimeException e) {
             LOG.error("the machine failed to say how to put back what it took at index {}", context.index(), e);
         }
@@ -86,9 +92,9 @@ public final class PutBacks {
     }
 
     private void send() {
-        Command write = unanswered.peek();
+        Write write = unanswered.peek();
         if (write != null) {
-            ask(session == 0 ? OPEN : inSession(write), session == 0 ? this::opened : this::answered);
+            ask(session == 0 ? OPEN : inSession(write.command), session == 0 ? this::opened : this::answered);
         } else if (session != 0) {
             Proposals.send(clients.get(), Command.of("RAFT", "SESSION", "CLOSE", session));
             session = 0;
@@ -130,10 +136,10 @@ public final class PutBacks {
             retry(answer);
             return;
         }
-        if (!error.isEmpty()) {
-            warn(1, error);
+        Write write = unanswered.poll();
+        if (write != null && !error.isEmpty()) {
+            warn(write, error);
         }
-        unanswered.poll();
         next();
         send();
     }
@@ -148,7 +154,7 @@ public final class PutBacks {
 
     private void giveUp(String why) {
         if (!unanswered.isEmpty()) {
-            warn(unanswered.size(), why);
+            unanswered.forEach(write -> warn(write, why));
             unanswered.clear();
             next();
         }
@@ -160,10 +166,13 @@ public final class PutBacks {
         mayBeDone = false;
     }
 
-    private static void warn(int writes, String why) {
+    /** Arguments are users' data, so the message only says where to find them. */
+    private static void warn(Write write, String why) {
         LOG.warn(
-                "what was taken for clients that did not get it may be lost ({} writes to put it back): {}",
-                writes,
+                "what was taken at index {} for a client that did not get it may be lost, as {} has failed: {};"
+                        + " `huck-log dump` shows that entry: check the data, and add again what is missing",
+                write.index,
+                write.command.name(),
                 why);
     }
 }

@@ -216,6 +216,26 @@ class PutBackTest extends WithQueue {
     }
 
     @Test
+    void writeIsGivenUpAfterAMinute() {
+        Operation unpop = unpop();
+        long since = shell.environment.nanoTime();
+        for (int attempts = 0; unpop.command.string(1).equals("DO"); attempts++) {
+            assertTrue(attempts < 1000, "it is sent for ever");
+            shell.machines.fail(List.of(unpop), "CLUSTERDOWN no leader");
+            for (int i = 0; i < 100 && shell.loop.submitted.isEmpty(); i++) {
+                shell.stage.run();
+                shell.stage.pass(10_000_000);
+            }
+            if (shell.loop.submitted.isEmpty()) {
+                break;
+            }
+            unpop = shell.loop.take();
+        }
+        assertTrue(shell.environment.nanoTime() - since >= 60_000_000_000L);
+        assertLeft("[]");
+    }
+
+    @Test
     void writeThatWasDoneWithoutAnAnswerIsNotDoneAgain() {
         doneWithoutAnAnswer();
         assertLeft("[a]");

@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sending side of the link to one peer. It connects when there is something to send, or the peer has just hung up. While the peer can't be
- * reached, frames are dropped: the engine repeats what still matters, and outdated frames would only be in the way.
+ * The sending side of the link to one peer. It connects when there is something to send, or the peer has just hung up.
+ * While the peer can't be reached, frames are dropped: the engine repeats what still matters, and outdated frames would
+ * only be in the way.
  *
  * <p>Frames are written to the socket in small pieces, so that entries can overtake a snapshot.
  *
@@ -365,8 +366,8 @@ public final class PeerLink {
     }
 
     /**
-     * The peer has closed a connection. If it had been working, the peer may have died, and the engine wants to know at once: until then,
-     * things are taken for its clients that wait. Only an attempt to connect can tell.
+     * The peer has closed a connection. If it had been working, the peer may have died, and the engine wants to know at
+     * once: until then, things are taken for its clients that wait. Only an attempt to connect can tell.
      */
     private void ended(Channel from, String reason) {
         boolean wasInUse = channel == from;
