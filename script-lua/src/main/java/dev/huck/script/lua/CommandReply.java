@@ -94,10 +94,12 @@ final class CommandReply implements Reply {
                 stack.lua.lua_rawset(stack.state, -3);
             }
             case MAP -> {
-                if (done[here] % 2 == 0) {
-                    stack.lua.lua_rawset(stack.state, -3);
-                } else {
+                if (done[here] % 2 != 0) {
                     makeKey();
+                } else if (stack.type(-1) == Stack.NIL) {
+                    stack.lua.lua_pop(stack.state, 2); // It would leave an entry without a value: see pinned.lua.
+                } else {
+                    stack.lua.lua_rawset(stack.state, -3);
                 }
             }
         }

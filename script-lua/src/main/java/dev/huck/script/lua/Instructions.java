@@ -9,11 +9,12 @@ final class Instructions {
     enum Helper {
         TYPE,
         METATABLE,
-        OBJECT_TYPES,
+        KEY_TYPES,
         HANDLES,
         GET,
         SET,
         STORED,
+        ITERATOR,
         READ,
         COMPARED,
         POWER,
@@ -81,6 +82,7 @@ final class Instructions {
     private static final int TAIL_CALL = 29;
     private static final int FOR_LOOP = 31;
     private static final int FOR_BEGIN = 32;
+    private static final int FOR_EACH = 33;
     private static final int SET_LIST = 34;
     private static final int CLOSURE = 36;
     private static final int VARARG = 37;
@@ -119,6 +121,9 @@ final class Instructions {
         for (int i = 0; i < original.length; i++) {
             int operation = original[i] & OPERATION;
             places[i] = code.size();
+            if (beginsForEach(original, i)) {
+                chooseIterator(a(original[target(original, i)]));
+            }
             change(original[i]);
             if (code.size() > MOST_INSTRUCTIONS) {
                 throw new TooLarge("function too long");
@@ -132,7 +137,7 @@ final class Instructions {
         }
         places[original.length] = code.size();
         for (int i : jumps) {
-            aim(places[i + 1] - 1, places[i + 1 + (original[i] >>> 14) - NOWHERE]);
+            aim(places[i + 1] - 1, places[target(original, i)]);
         }
         if (this.registers > MOST_REGISTERS) {
             throw new TooLarge("function or expression too complex");
@@ -192,6 +197,24 @@ final class Instructions {
         }
     }
 
+    private static int target(int[] code, int jump) {
+        return jump + 1 + (code[jump] >>> 14) - NOWHERE;
+    }
+
+    /** Such a loop begins with a jump to its end, from where another leads back to the instruction after the first. */
+    private static boolean beginsForEach(int[] code, int at) {
+        if ((code[at] & OPERATION) != JUMP) {
+            return false;
+        }
+        int end = target(code, at);
+        return (code[end] & OPERATION) == FOR_EACH && target(code, end + 1) == at + 1;
+    }
+
+    private void chooseIterator(int loop) {
+        call(Helper.ITERATOR, loop, loop + 1, loop + 2);
+        add(MOVE, loop, spare, 0);
+    }
+
     /** Fills the variable that {@link Source} has put in. */
     private void keepVarargs(int parameters, int flags) {
         if ((flags & NEEDS_ARG) != 0) {
@@ -225,7 +248,7 @@ final class Instructions {
         });
     }
 
-    /** A key that needs a handle is stored by the sandbox, which also counts what is removed. */
+    /** A key that needs a handle is stored by the sandbox, which also counts what is removed, and pins strings. */
     private void set(int instruction) {
         int value = c(instruction);
         if (value < CONSTANT) {
@@ -239,9 +262,15 @@ final class Instructions {
             return;
         }
         call(Helper.TYPE, b(instruction));
-        load(spare(1), Helper.OBJECT_TYPES);
+        load(spare(1), Helper.KEY_TYPES);
         add(GET_TABLE, spare, spare(1), spare);
-        ifSpareElse(instruction, () -> call(Helper.SET, a(instruction), b(instruction), c(instruction)));
+        add(TEST, spare, 0, 0);
+        skippable(() -> {
+            call(Helper.SET, a(instruction), b(instruction), c(instruction));
+            add(TEST, spare, 0, 1);
+            skipNext();
+        });
+        code.add(instruction);
     }
 
     /** Lua takes a string for a number, however long it is. */
@@ -316,9 +345,13 @@ final class Instructions {
         add(TEST, spare, 0, 0);
         skippable(() -> {
             then.run();
-            code.add(JUMP + ((NOWHERE + 1) << 14));
+            skipNext();
         });
         code.add(instruction);
+    }
+
+    private void skipNext() {
+        code.add(JUMP + ((NOWHERE + 1) << 14));
     }
 
     /** Adds a jump, which the instruction before it decides on, over some more. */

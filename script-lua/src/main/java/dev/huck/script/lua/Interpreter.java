@@ -23,6 +23,7 @@ final class Interpreter {
             "errors",
             "walk",
             "memory",
+            "pinned",
             "removed",
             "keys",
             "reply",

@@ -1,7 +1,7 @@
 -- MessagePack as Redis has it.
 local sandbox = ...
 local complain, misuse, readFloat, writeFloat = sandbox.complain, sandbox.misuse, sandbox.readFloat, sandbox.writeFloat
-local pairs, stored = sandbox.globals.pairs, sandbox.stored
+local globals, helpers, stored = sandbox.globals, sandbox.helpers, sandbox.stored
 local byte, char, sub = string.byte, string.char, sandbox.sub
 local concat, floor, next, select, type, unpack = sandbox.tables.concat, math.floor, next, select, type, unpack
 
@@ -78,7 +78,7 @@ local function pack(value, out, depth)
       end
     else
       out[#out + 1] = header(entries, 128, 15, nil, 222, 223)
-      for key, member in pairs(value) do
+      for key, member in helpers.ITERATOR(globals.next, value), value do
         pack(key, out, depth + 1)
         pack(member, out, depth + 1)
       end
@@ -139,6 +139,7 @@ local function map(text, at, size)
     if key == nil or key ~= key then
       complain("Bad data format in input.")
     end
+    helpers.STORED(result, key, value)
     result[stored(key)] = value
   end
   return result, at

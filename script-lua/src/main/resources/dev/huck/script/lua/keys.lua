@@ -4,8 +4,8 @@
 -- would the length of one with gaps. So a handle is stored in its place: a pointer to nothing, numbered in the order of first use.
 local sandbox = ...
 local behind, complain, globals, helpers, misuse = sandbox.behind, sandbox.complain, sandbox.globals, sandbox.helpers, sandbox.misuse
-local newHandle, objectTypes, spend = sandbox.java.handle, helpers.OBJECT_TYPES, sandbox.spend
-local spendOnNext, spendOnPass = sandbox.spendOnNext, sandbox.spendOnPass
+local newHandle, objectTypes, spend = sandbox.java.handle, sandbox.objectTypes, sandbox.spend
+local pin, spendOnNext, spendOnPass = sandbox.pin, sandbox.spendOnNext, sandbox.spendOnPass
 local error, getmetatable, next, rawget, rawset, setmetatable, type =
   error, debug.getmetatable, next, rawget, rawset, setmetatable, type
 
@@ -68,7 +68,19 @@ function helpers.GET(value, key)
   return rawget(table, handles[key])
 end
 
+helpers.KEY_TYPES = {string = true}
+for kind in next, objectTypes do
+  helpers.KEY_TYPES[kind] = true
+end
+
+-- A key of one of these types is about to be stored. Returns whether that is done.
 function helpers.SET(value, key, member)
+  if type(key) == "string" then
+    if getmetatable(value) then
+      pin(key)
+    end
+    return false
+  end
   local handle = stored(key)
   local table, handler = follow(value, handle, "__newindex", "settable")
   if handler then
@@ -76,6 +88,7 @@ function helpers.SET(value, key, member)
   else
     rawset(table, handle, member)
   end
+  return true
 end
 
 function globals.rawget(table, key)
@@ -87,19 +100,35 @@ function globals.rawset(table, key, value)
     error("Attempt to modify a readonly table", 0)
   end
   helpers.STORED(table, key, value)
+  if getmetatable(table) then
+    pin(key)
+  end
   return rawset(table, stored(key), value)
 end
 
-function globals.next(table, key)
+local function scriptsNext(table, key)
   local following, value = next(behind[table] or table, handles[key] or key)
   spendOnNext(table, handles[key] or key, following)
+  if following == nil then
+    return nil
+  end
   return objects[following] or following, value
 end
+globals.next = scriptsNext
 
 function globals.pairs(table)
   if type(table) ~= "table" then
     misuse(1, "pairs", "table expected, got " .. (table == nil and "no value" or type(table)))
   end
-  spendOnPass(table)
-  return count == 0 and next or globals.next, behind[table] or table, nil
+  return scriptsNext, table, nil
+end
+
+-- A loop begins. Returns the function that it calls: Lua's own next where that will do, as it takes a fraction of the steps. No
+-- script can get it from there.
+function helpers.ITERATOR(iterator, table, key)
+  if iterator == scriptsNext and key == nil and count == 0 and not behind[table] then
+    spendOnPass(table)
+    return next
+  end
+  return iterator
 end

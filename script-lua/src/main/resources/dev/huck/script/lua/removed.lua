@@ -2,19 +2,21 @@
 -- tell how much there is, so each nil that is stored counts as such an entry. The steps that this takes also bound that room.
 --
 -- Lua reclaims the room by rebuilding the table, in one step and with no more room than needed. So if keys come and go in a table
--- whose size is a power of two, or just below, it rebuilds the table for nearly every new key.
+-- whose size is a power of two, or just below, it rebuilds the table for nearly every new key. It also goes through all of a list
+-- for the sake of a few other keys. After a rebuild next no longer knows a removed key, which is tried now and then. A new key
+-- that has taken its place looks the same.
 local sandbox = ...
-local helpers, spend = sandbox.helpers, sandbox.spend
-local abs, frexp, ldexp, next, rawget, setmetatable, type = math.abs, math.frexp, math.ldexp, next, rawget, setmetatable, type
+local behind, helpers, pin, spend = sandbox.behind, sandbox.helpers, sandbox.pin, sandbox.spend
+local next, pcall, setmetatable, type = next, pcall, setmetatable, type
 
 local ENTRIES = 64 -- as many count as a step
-local FIRST = 16 -- removals until the first look at a table's size; each later one comes after twice as many
-local REBUILT = 3 -- steps for each entry of a table that is rebuilt
+local FIRST = 16 -- removals between two looks for a rebuild; one more after each look that finds none
+local REBUILT = 10 -- steps for each entry of a table that was rebuilt. Most rebuilds are not seen, so this stands for them too
 local WEAK = {__mode = "k"}
 
 local removed -- how many, for each table
 local reached -- the key that next has last returned, for each of these tables
-local looks -- the last one at each table: its size, and the key that was being removed
+local looks -- the next one for each table: when it is due, how long after the last, and the key that it will try
 local isUsed = true
 
 function sandbox.forgetRemoved()
@@ -23,35 +25,48 @@ function sandbox.forgetRemoved()
   end
 end
 
--- The entries that are not part of its list.
-local function size(table)
+-- Whether a table has at least two entries besides its list. A single one can be replaced without a rebuild.
+local function hasOthers(table)
+  local first = next(table, #table > 0 and #table or nil)
+  return first ~= nil and next(table, first) ~= nil
+end
+
+-- Counting its entries takes steps itself, which is enough for those of its list.
+local function spendOnRebuild(table)
   local entries = 0
   for _ in next, table do
     entries = entries + 1
   end
-  return entries - (rawget(table, 1) == nil and 0 or #table)
+  if entries > #table then
+    spend(REBUILT * (entries - #table))
+  end
 end
 
--- Counts the rebuilds since the last look, if new keys have taken the place of those that were removed.
-local function look(table, key, removals)
-  if rawget(table, key) == nil then
+-- Takes two removals in a row: notes the key of the first, and tries it at the second.
+local function lookForRebuild(table, key, count)
+  local look = looks[table] or {due = FIRST, gap = FIRST}
+  looks[table] = look
+  if look.key == nil then
+    look.key = key
     return
   end
-  local last, entries = looks[table], sandbox.aside(size, table) or 0
-  looks[table] = {entries = entries, key = key}
-  if last and entries > 1 and abs(entries - last.entries) <= removals / 4 and rawget(table, last.key) == nil then
-    local _, bits = frexp(entries - 1)
-    spend(removals * REBUILT * entries / (ldexp(1, bits) - entries + 1))
+  if not pcall(next, table, helpers.HANDLES[look.key] or look.key) and hasOthers(table) then
+    spendOnRebuild(table)
+    look.gap = FIRST
+  else
+    look.gap = look.gap + 1
   end
+  look.due, look.key = count + look.gap, nil
 end
 
 -- A value is about to be stored in a table.
 function helpers.STORED(table, key, value)
   if value == nil and type(table) == "table" then
-    local count = (removed[table] or 0) + 1
+    pin(key)
+    local count, look = (removed[table] or 0) + 1, looks[table]
     removed[table], isUsed = count, true
-    if count % FIRST == 0 and frexp(count) == 0.5 then
-      look(table, helpers.HANDLES[key] or key, count / 2)
+    if count >= (look and look.due or FIRST) and not behind[table] then -- A face has what earlier scripts tried to store.
+      lookForRebuild(table, key, count)
     end
   end
 end

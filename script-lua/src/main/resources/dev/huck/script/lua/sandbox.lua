@@ -25,7 +25,7 @@ local behind = {}
 local objectTypes = {table = true, ["function"] = true, thread = true, userdata = true}
 -- What compiled scripts use: see Instructions.java.
 local helpers = {
-  TYPE = type, METATABLE = debug.getmetatable, OBJECT_TYPES = objectTypes, SPEND = spend, SPEND_ON = spendOn,
+  TYPE = type, METATABLE = debug.getmetatable, SPEND = spend, SPEND_ON = spendOn,
   READ = spendOnText, COMPARED = limits.spendOnShorter, NAN = NAN,
 }
 
@@ -112,6 +112,8 @@ end
 function globals.setmetatable(table, meta)
   if behind[table] then
     error("Attempt to modify a readonly table", 0)
+  elseif type(table) == "table" and getmetatable(table) == nil then
+    sandbox.pinKeys(table)
   end
   return setmetatable(table, meta)
 end
@@ -140,8 +142,8 @@ function globals.tostring(...)
   elseif value == java.null then
     return "userdata: (nil)"
   elseif objectTypes[kind] then
-    local meta = getmetatable(value)
-    if behind[value] or not (type(meta) == "table" and rawget(meta, "__tostring")) then
+    local meta = helpers.METATABLE(value) -- the real one, whatever __metatable says
+    if not (meta and rawget(meta, "__tostring")) then
       return kind .. ": 0x000000000000"
     end
   end
@@ -217,7 +219,7 @@ function globals.loadstring(source, name)
     return nil, problem
   end
   spend(#loaded / 4) -- Nothing else counts the memory of code.
-  return sandbox.adopt(loadstring(loaded))
+  return sandbox.pinLiterals(sandbox.adopt(loadstring(loaded)))
 end
 
 function globals.load(read, name)
@@ -399,6 +401,7 @@ local function begin(keys, arguments)
   -- Never nil: a key that is removed and set again could get another place in the order of the globals.
   globals.KEYS, globals.ARGV, made = keys or false, arguments or false, 0
   sandbox.forgetKeys()
+  sandbox.forgetPinned()
   sandbox.forgetRemoved()
   limits.begin()
 end
@@ -471,7 +474,7 @@ for name, value in next, {
   null = java.null, complain = complain, misuse = misuse, problem = problem, globals = globals, sethook = sethook, redis = redis,
   begin = begin, finish = finish, clean = clean, explain = explain, face = face, behind = behind, helpers = helpers,
   strings = strings, tables = tables, need = need, count = count, spend = spend, long = long, int = int, asText = asText,
-  missing = missing, relocated = relocated,
+  missing = missing, objectTypes = objectTypes, relocated = relocated,
 } do
   sandbox[name] = value
 end

@@ -61,6 +61,7 @@ function sandbox.walk(threads, measure, most)
 
   add(rawget(globals, "KEYS"))
   add(rawget(globals, "ARGV"))
+  add(sandbox.pinned())
   for _, thread in next, threads do
     add(thread)
   end

@@ -112,6 +112,30 @@ class LuaEngineTest extends WithEngine {
         assertEquals(first, run(probe));
     }
 
+    /** Tries to mark every table that it finds, and returns how many are marked already. */
+    @Test
+    void noTableThatScriptsShareCanBeChanged() throws IOException {
+        String script =
+                """
+                local seen, marked = {}, 0
+                local function visit(...)
+                  for _, t in pairs({...}) do
+                    if type(t) == 'table' and not seen[t] then
+                      seen[t] = true
+                      marked = marked + (rawget(t, 'mark') and 1 or 0) + (pcall(pairs({}), t, 'tried') and 1 or 0)
+                      visit(getmetatable(t), select(2, pairs(t)), select(2, ipairs(t)))
+                      for key, value in pairs(t) do visit(key, value, rawget(t, key)) end
+                      pcall(rawset, t, 'mark', true)
+                      pcall(function() t.tried = true end)
+                    end
+                  end
+                end
+                visit(_G, getmetatable(''), cjson.new())
+                return marked""";
+        assertEquals("0", run(script));
+        assertEquals("0", run(script));
+    }
+
     @Test
     void functionsThatAreTooLargeForTheSandboxAreRefused() throws IOException {
         String registers = "local k = 1 return {select(1" + ", k".repeat(242) + ", k ^ k)}";
@@ -181,6 +205,15 @@ class LuaEngineTest extends WithEngine {
     @Test
     void longTablesAreWrittenWhole() throws IOException {
         assertEquals("30000", run("local x = 1 return #{" + "x .. x, ".repeat(30_000) + "}"));
+    }
+
+    @Test
+    void tostringIgnoresWhatAProtectedMetatableShows() throws IOException {
+        assertEquals(
+                "table: 0x000000000000", run("return tostring(setmetatable({}, {__metatable = {__tostring = true}}))"));
+        assertEquals(
+                "mine",
+                run("return tostring(setmetatable({}, {__metatable = 1, __tostring = function() return 'mine' end}))"));
     }
 
     @Test

@@ -78,6 +78,7 @@ class StepsTest extends WithEngine {
                 "table.remove(t)     | next(t)",
                 "t[i + 1] = nil      | next(t, 1)",
                 "t[i] = nil          | for _ in pairs(t) do end",
+                "t[i] = nil          | pairs(t)(t)",
                 "t[i] = nil          | table.maxn(t)",
                 "t[i] = nil          | cjson.encode(t)",
                 "t[i] = nil          | cmsgpack.pack(t)"
@@ -105,6 +106,34 @@ class StepsTest extends WithEngine {
         String window = "local t, size = {}, %d for i = 1, size do t[-i] = 1 end";
         assertTrue(turns(window.formatted(4095), slide, 2000) < 1000);
         assertEquals(2000, turns(window.formatted(3000), slide, 2000));
+    }
+
+    /** Lua goes through the list whenever the other keys have used up their room. */
+    @Test
+    void listThatIsRebuiltForOtherKeysCounts() throws IOException {
+        String others = "local t = {name = 1, kind = 2, size = 3}";
+        String work = "t[-i] = 1 t[-i] = nil";
+        assertEquals(2000, turns(others, work, 2000));
+        assertTrue(turns(others + " for i = 1, 20000 do t[i] = 1 end", work, 2000) < 1000);
+    }
+
+    @Test
+    void rebuildsThatBeginAfterManyRemovalsCount() throws IOException {
+        String before = "local t = {} for i = 1, 4100 do t.x = nil end for i = 1, 4095 do t[-i] = 1 end";
+        assertTrue(turns(before, "t[-i - 4095] = 1 t[-i] = nil", 2000) < 1000);
+    }
+
+    /** Its length is a billion. */
+    @Test
+    void tableOfFlagsIsNoLongList() throws IOException {
+        String flags = "local t = {} for i = 0, 30 do t[2 ^ i] = 1 end";
+        assertEquals(2000, turns(flags, "t[-i] = 1 t[-i] = nil", 2000));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pairs(t)", "next, t"})
+    void loopOverATableTakesAStepForEachEntry(String loop) throws IOException {
+        assertEquals(70, turns(EMPTIED, "for _ in " + loop + " do end", 70));
     }
 
     @ParameterizedTest

@@ -73,6 +73,11 @@ abstract class WithEngine {
                         reply.simple("flag" + i);
                     }
                 }
+                case "nulls" -> {
+                    reply.map(1);
+                    reply.text("k4");
+                    reply.nil();
+                }
                 default -> reply.integer(called.size());
             }
         }
