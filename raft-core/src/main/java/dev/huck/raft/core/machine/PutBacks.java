@@ -40,12 +40,13 @@ public final class PutBacks {
     private long session;
 
     private long number;
-    private int failures;
+    /** Of all attempts so far. */
+    private long failures;
     /** Whether an earlier attempt to send the first one may have been executed. */
     private boolean mayBeDone;
 
-    /** A command that puts back what was taken at an index of the log. */
-    private record Write(Command command, long index) {}
+    /** A command that puts back what was taken at an index of the log, and the number of failures at which it is given up. */
+    private record Write(Command command, long index, long until) {}
 
     /**
      * Creates the object.
@@ -66,7 +67,7 @@ public final class PutBacks {
         }
         try {
             added.push(writes.get().stream()
-                    .map(command -> new Write(Objects.requireNonNull(command), context.index()))
+                    .map(command -> new Write(Objects.requireNonNull(command), context.index(), failures + ATTEMPTS))
                     .toList());
         } catch (RuntimeException e) {
             LOG.error("the machine failed to say how to put back what it took at index {}", context.index(), e);
@@ -88,7 +89,7 @@ public final class PutBacks {
 
     /** The node is stopping. */
     public void stop() {
-        giveUp("the node is stopping");
+        giveUp(Long.MAX_VALUE, "the node is stopping");
     }
 
     private void send() {
@@ -145,24 +146,21 @@ public final class PutBacks {
     }
 
     private void retry(Answer answer) {
-        if (++failures < ATTEMPTS) {
+        giveUp(++failures, answer.result().toString());
+        if (!unanswered.isEmpty()) {
             stage.schedule(RETRY_NANOS, this::send);
-        } else {
-            giveUp(answer.result().toString());
         }
     }
 
-    private void giveUp(String why) {
-        if (!unanswered.isEmpty()) {
-            unanswered.forEach(write -> warn(write, why));
-            unanswered.clear();
+    private void giveUp(long due, String why) {
+        while (!unanswered.isEmpty() && unanswered.element().until <= due) {
+            warn(unanswered.remove(), why);
             next();
         }
     }
 
     private void next() {
         number++;
-        failures = 0;
         mayBeDone = false;
     }
 
@@ -170,7 +168,7 @@ public final class PutBacks {
     private static void warn(Write write, String why) {
         LOG.warn(
                 "what was taken at index {} for a client that did not get it may be lost, as {} has failed: {};"
-                        + " `huck-log dump` shows that entry: check the data, and add again what is missing",
+                        + " `huck-log dump` shows the command there: check its key, and add again what is missing",
                 write.index,
                 write.command.name(),
                 why);

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.reply;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -160,6 +161,22 @@ final class ReplyGuardTest {
             reply.array(2);
             reply.integer(1);
         }));
+    }
+
+    @Test
+    void replyThatMustBeWholeBecomesAnErrorIfItsReceiverCutsIt() {
+        TextSink text = new TextSink(true);
+        ReplySink cutting = (ReplySink) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ReplySink.class},
+                (sink, method, arguments) ->
+                        method.getName().equals("isLastCut") ? true : method.invoke(text, arguments));
+        guard.run(cutting, reply -> reply.integer(1), "a test");
+        assertTrue(guard.wasDelivered());
+        guard.mustBeWhole(true);
+        guard.run(cutting, reply -> reply.integer(2), "a test");
+        assertFalse(guard.wasDelivered());
+        assertTrue(text.text.toString().startsWith(":1 -NOREPLY"), text.text.toString());
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
@@ -217,22 +218,40 @@ class PutBackTest extends WithQueue {
 
     @Test
     void writeIsGivenUpAfterAMinute() {
-        Operation unpop = unpop();
-        long since = shell.environment.nanoTime();
-        for (int attempts = 0; unpop.command.string(1).equals("DO"); attempts++) {
-            assertTrue(attempts < 1000, "it is sent for ever");
-            shell.machines.fail(List.of(unpop), "CLUSTERDOWN no leader");
-            for (int i = 0; i < 100 && shell.loop.submitted.isEmpty(); i++) {
-                shell.stage.run();
-                shell.stage.pass(10_000_000);
-            }
-            if (shell.loop.submitted.isEmpty()) {
-                break;
-            }
-            unpop = shell.loop.take();
-        }
-        assertTrue(shell.environment.nanoTime() - since >= 60_000_000_000L);
+        fail(failsFor(59, unpop()), "CLUSTERDOWN no leader");
+        assertLeft("[a]");
+        received(shell.connect().send("pop 0"));
+        assertNull(failsFor(70, unpop()));
         assertLeft("[]");
+    }
+
+    @Test
+    void writeIsNotGivenUpWithAnEarlierOne() {
+        Operation first = failsFor(40, unpop());
+        Guest gone = shell.connect().send("pop 0");
+        received(gone);
+        gone.session.closed();
+        shell.stage.run();
+        List<Operation> cancel = List.copyOf(shell.loop.submitted);
+        shell.loop.submitted.clear();
+        shell.commit("push b");
+        shell.commit(cancel.toArray(Operation[]::new));
+        fail(failsFor(40, first), "CLUSTERDOWN no leader");
+        assertLeft("[b]");
+    }
+
+    /** Fails a write and those that follow it. Returns the next attempt; null if there is none. */
+    private Operation failsFor(int seconds, Operation write) {
+        long end = shell.environment.nanoTime() + seconds * 1_000_000_000L;
+        while (write != null && shell.environment.nanoTime() < end) {
+            shell.machines.fail(List.of(write), "CLUSTERDOWN no leader");
+            for (int i = 0; i < 1000 && shell.loop.submitted.isEmpty(); i++) {
+                shell.stage.run();
+                shell.stage.pass(1_000_000);
+            }
+            write = shell.loop.submitted.isEmpty() ? null : shell.loop.take();
+        }
+        return write;
     }
 
     @Test
@@ -245,8 +264,7 @@ class PutBackTest extends WithQueue {
     void writeThatMayBeDoneIsNotSentInAnotherSession() {
         Command done = doneWithoutAnAnswer();
         Operation again = shell.loop.take();
-        shell.connect().send("raft session close " + done.string(2));
-        shell.commitAll();
+        assertEquals(":1", received(shell.connect().send("raft session close " + done.string(2))));
         shell.commit(again);
         assertLeft("[a]");
     }
