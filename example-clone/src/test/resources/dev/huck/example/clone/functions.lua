@@ -78,6 +78,14 @@ function load
 redis.register_function("f",function() end)
 --
 function load
+#! 
+x
+--
+function load
+#! name=l
+x
+--
+function load
 #!js name=l
 x
 --

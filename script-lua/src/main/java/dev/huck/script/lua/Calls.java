@@ -213,7 +213,13 @@ final class Calls {
     void throwFailure() throws IOException {
         if (failure instanceof IOException e) {
             throw e;
-        } else if (failure instanceof RuntimeException e) {
+        }
+        throwUnchecked();
+    }
+
+    /** The same where no command has run. */
+    void throwUnchecked() {
+        if (failure instanceof RuntimeException e) {
             throw e;
         } else if (failure instanceof Error e) {
             throw e;
@@ -292,6 +298,11 @@ final class Calls {
             return error(stack, "ERR the node has failed", false);
         }
         spent += reply.cost();
+        if (reply.isIncomplete()) {
+            stack.top(0);
+            return error(
+                    stack, "ERR stack overflow: the command was executed, but there is no room for its reply", false);
+        }
         lookIfDue(stack);
         if (!isProtected && reply.isError()) {
             return ERROR;

@@ -26,6 +26,7 @@ final class CommandReply implements Reply {
     private int[] done = new int[8];
     private int depth;
     private boolean isError;
+    private boolean isIncomplete;
     private long cost;
 
     /**
@@ -47,6 +48,11 @@ final class CommandReply implements Reply {
     /** Whether the whole reply is an error. */
     boolean isError() {
         return isError;
+    }
+
+    /** Whether a string is missing, as Lua's stack had no room to make it. */
+    boolean isIncomplete() {
+        return isIncomplete;
     }
 
     private void open(Kind kind, int size) {
@@ -148,7 +154,7 @@ final class CommandReply implements Reply {
     public void bulk(byte[] bytes, int offset, int length) {
         collisions.made(bytes, offset, length);
         // Beyond the limit, the script ends before it can see this reply.
-        stack.push(bytes, offset, collisions.steps() > Calls.MOST ? 0 : length);
+        isIncomplete |= !stack.push(bytes, offset, collisions.steps() > Calls.MOST ? 0 : length);
         cost += length / 50;
         add();
     }

@@ -37,14 +37,15 @@ final class Constants {
         after = Arrays.copyOfRange(pattern, at + mark.length, pattern.length);
     }
 
-    void push(Stack stack, byte[] bytes, int offset, int length) {
+    /** Returns false, and pushes an error instead, if calls are nested too deep for one more. */
+    boolean push(Stack stack, byte[] bytes, int offset, int length) {
         int size = before.length + Long.BYTES + length + after.length;
         if (code.capacity() < size) {
             code = ByteBuffer.allocateDirect(Math.max(size, 2 * code.capacity()))
                     .order(ByteOrder.nativeOrder());
         }
         code.clear().put(before).putLong(length + 1L).put(bytes, offset, length).put(after);
-        stack.lua.luaJ_loadbuffer(stack.state, code, size, "=");
-        stack.lua.lua_pcall(stack.state, 0, 1, 0);
+        return stack.lua.luaJ_loadbuffer(stack.state, code, size, "=") == 0
+                && stack.lua.lua_pcall(stack.state, 0, 1, 0) == 0;
     }
 }

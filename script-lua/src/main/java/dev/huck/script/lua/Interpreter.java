@@ -196,8 +196,12 @@ final class Interpreter {
         try {
             stack.get(register);
             stack.get(chunk);
-            if (lua.lua_pcall(stack.state, 1, 2, 0) != 0) {
+            boolean isStopped = lua.lua_pcall(stack.state, 1, 2, 0) != 0;
+            if (isStopped) {
                 stopped();
+            }
+            calls.throwUnchecked();
+            if (isStopped) {
                 throw new CommandException("ERR Error registering functions: ERR FUNCTION LOAD timeout");
             }
             if (lua.lua_toboolean(stack.state, 1) == 0) {

@@ -128,12 +128,13 @@ final class Stack {
         push(bytes, 0, bytes.length);
     }
 
-    void push(byte[] bytes, int offset, int length) {
-        if (isPlain(bytes, offset, length)) {
-            lua.luaJ_pushstring(state, new String(bytes, offset, length, StandardCharsets.ISO_8859_1));
-        } else {
-            constants.push(this, bytes, offset, length);
+    /** Returns false if that has failed, as {@link Constants#push} does. */
+    boolean push(byte[] bytes, int offset, int length) {
+        if (!isPlain(bytes, offset, length)) {
+            return constants.push(this, bytes, offset, length);
         }
+        lua.luaJ_pushstring(state, new String(bytes, offset, length, StandardCharsets.ISO_8859_1));
+        return true;
     }
 
     void push(String text) {

@@ -57,8 +57,8 @@ end
 
 -- In a script. Returns whether it may go on. Not every node counts, so the script's thread must do the same either way.
 function sandbox.collect(threads)
+  isStale = true -- First, as any call may overflow the stack.
   collect()
-  isStale = true
   return not sandbox.aside(function()
     return left > MOST and keepsTooMuch(threads)
   end)

@@ -1,7 +1,7 @@
 -- Searching and replacing. Java tries each search first, and its work counts as steps.
 local sandbox = ...
-local complain, count, need, spend, strings, tables =
-  sandbox.complain, sandbox.count, sandbox.need, sandbox.spend, sandbox.strings, sandbox.tables
+local built, complain, need, spend, strings, tables =
+  sandbox.built, sandbox.complain, sandbox.need, sandbox.spend, sandbox.strings, sandbox.tables
 local byte, find, gmatch, gsub, match, sub = string.byte, string.find, string.gmatch, string.gsub, string.match, string.sub
 local asText, int, long = sandbox.asText, sandbox.int, sandbox.long
 local captured, made = sandbox.collisions.captured, sandbox.collisions.made
@@ -127,5 +127,5 @@ function strings.gsub(text, pattern, replacement, most)
     spend(#tostring(replacement) / 4)
   end
   local result, replaced = gsub(text, pattern, replacement, most)
-  return count(result), replaced
+  return built(result), replaced
 end

@@ -24,7 +24,7 @@ local function visit(value, depth)
     if bytes > LONGEST then
       checkLength()
     end
-  elseif kind == "table" and depth < DEEPEST then
+  elseif kind == "table" and depth <= DEEPEST then -- Java reads the table of a verbatim string at the last level too.
     spendOnPass(value)
     for name, field in next, value do
       if type(name) == "number" or SHOWN[name] then

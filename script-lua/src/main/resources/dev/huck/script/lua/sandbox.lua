@@ -17,6 +17,7 @@ os.setlocale("C")
 local LONG = java.long -- bytes of a string of which Lua hashes only some
 local LONGEST = 32 * 1024 * 1024 -- bytes of a string
 local TOGETHER = 16 * LONGEST -- of all long strings that a script makes
+local PIECE = 8192 -- bytes that Lua's string functions write at once
 local JOINING = 40 -- steps for "..": nothing else makes strings so cheaply, and each slows down every later collection
 
 local NAN = "-nan" -- as 0/0 is written on x86-64
@@ -426,6 +427,14 @@ local function count(text)
   return length < LONG and text or note(text)
 end
 
+-- The same for one that Lua has put together from pieces. That leaves several times as much garbage, so the collector must come sooner.
+local function built(text)
+  if #text > PIECE then
+    spend(#text / 16)
+  end
+  return count(text)
+end
+
 function helpers.JOINED(value)
   spend(JOINING)
   if type(value) == "string" and #value >= LONG then
@@ -449,16 +458,18 @@ function coroutines.wrap(body)
   return wrapper
 end
 
--- Options that a script has changed, so that others find them as they were.
-local changed = {}
+-- What a script has done to the options of libraries, so that others find them as they were.
+local changes = {}
 
 -- After a script, once its steps are not counted any more.
 local function clean()
-  if changed[1] then
-    for _, change in ipairs(changed) do
-      change.options[change.name] = change.before
+  if next(changes) then
+    for options, before in next, changes do
+      for name, value in next, before do
+        options[name] = value
+      end
     end
-    changed = {}
+    changes = {}
   end
 end
 
@@ -474,7 +485,7 @@ for name, value in next, {
   null = java.null, complain = complain, misuse = misuse, problem = problem, globals = globals, sethook = sethook, redis = redis,
   begin = begin, finish = finish, clean = clean, explain = explain, face = face, behind = behind, helpers = helpers,
   strings = strings, tables = tables, need = need, count = count, spend = spend, long = long, int = int, asText = asText,
-  missing = missing, objectTypes = objectTypes, relocated = relocated,
+  built = built, missing = missing, objectTypes = objectTypes, relocated = relocated,
 } do
   sandbox[name] = value
 end
@@ -498,8 +509,15 @@ function sandbox.withoutKeys()
   return copy
 end
 
--- Sets an option for this script alone.
+-- Sets an option for this script alone. None is ever nil.
 function sandbox.change(options, name, value)
-  table.insert(changed, 1, {options = options, name = name, before = options[name]})
+  if objectTypes[type(value)] then -- Nothing would count what it keeps.
+    complain("an option can't be a " .. type(value))
+  end
+  local before = changes[options] or {}
+  changes[options] = before
+  if before[name] == nil then
+    before[name] = options[name]
+  end
   options[name] = value
 end

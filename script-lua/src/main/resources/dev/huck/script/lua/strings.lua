@@ -1,7 +1,7 @@
 -- The functions for strings that have no pattern. Long results are counted, and odd numbers do what they do on x86-64.
 local sandbox = ...
 local strings, unsigned, spendOn, spendOnText = sandbox.strings, sandbox.java.unsigned, sandbox.limits.spendOn, sandbox.limits.spendOnText
-local asText, count, int, long, need = sandbox.asText, sandbox.count, sandbox.int, sandbox.long, sandbox.need
+local asText, built, count, int, long, need = sandbox.asText, sandbox.built, sandbox.count, sandbox.int, sandbox.long, sandbox.need
 local byte, char, find, format, gsub, len, lower, rep, reverse, sub, upper = string.byte, string.char, string.find, string.format,
   string.gsub, string.len, string.lower, string.rep, string.reverse, string.sub, string.upper
 local select, tonumber, tostring, type, unpack = select, tonumber, tostring, type, unpack
@@ -15,15 +15,15 @@ function strings.len(text)
 end
 
 function strings.lower(text)
-  return count(lower(asText(text)))
+  return built(lower(asText(text)))
 end
 
 function strings.upper(text)
-  return count(upper(asText(text)))
+  return built(upper(asText(text)))
 end
 
 function strings.reverse(text)
-  return count(reverse(asText(text)))
+  return built(reverse(asText(text)))
 end
 
 function strings.byte(text, from, to)
@@ -58,7 +58,7 @@ function strings.rep(text, times)
     need(#tostring(text) * times)
     times = text == "" and 0 or times -- Lua would go through them all.
   end
-  return count(rep(text, times))
+  return built(rep(text, times))
 end
 
 -- A number that is negative or NaN, for a conversion without a sign. Its first digit is never 0.
@@ -120,7 +120,7 @@ function strings.format(pattern, ...)
   spendOnText(pattern)
   if isOdd and type(pattern) == "string" then
     pattern = settle(pattern, values)
-    return count(format(pattern, unpack(values, 1, given)))
+    return built(format(pattern, unpack(values, 1, given)))
   end
-  return count(format(asText(pattern), ...))
+  return built(format(asText(pattern), ...))
 end

@@ -1,7 +1,7 @@
 -- The functions for tables. What Lua does in C for each element counts as steps.
 local sandbox = ...
 local behind, globals, tables, limits = sandbox.behind, sandbox.globals, sandbox.tables, sandbox.limits
-local asText, complain, count, int, need = sandbox.asText, sandbox.complain, sandbox.count, sandbox.int, sandbox.need
+local asText, built, complain, int, need = sandbox.asText, sandbox.built, sandbox.complain, sandbox.int, sandbox.need
 local spend, spendOn, stored = limits.spend, limits.spendOn, sandbox.helpers.STORED
 local concat, foreachi, insert, maxn, remove, sort = table.concat, table.foreachi, table.insert, table.maxn, table.remove, table.sort
 local error, getinfo, next, rawget, select, tostring, type, unpack = error, debug.getinfo, next, rawget, select, tostring, type, unpack
@@ -46,7 +46,7 @@ function tables.concat(list, separator, from, to)
     end
     list = copy
   end
-  return count(concat(list, separator, first, last))
+  return built(concat(list, separator, first, last))
 end
 
 -- Counts the elements that have to move, and returns the place.

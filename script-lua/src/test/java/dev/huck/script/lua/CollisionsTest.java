@@ -40,16 +40,10 @@ class CollisionsTest extends WithEngine {
         assertEquals("5000", run("return #redis.call('records', 5000)"));
     }
 
-    /** The second has no room on its stack for a look at the limits, and ends before the next. */
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "return redis.call('records', 20000)",
-                "local function deep() local ok, reply = pcall(deep) return ok and reply or redis.call('records', 20000) end"
-                        + " return deep()"
-            })
-    void replyThatWasCutShortIsNotReturned(String script) {
-        assertTrue(failure(script).contains("long strings that differ in only a few bytes"));
+    @Test
+    void replyThatWasCutShortIsNotReturned() {
+        assertTrue(failure("return #redis.call('records', 20000)[20000]")
+                .contains("long strings that differ in only a few bytes"));
     }
 
     @Test

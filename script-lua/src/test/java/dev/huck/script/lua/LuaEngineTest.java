@@ -86,6 +86,28 @@ class LuaEngineTest extends WithEngine {
         }
     }
 
+    /** At one of these depths there is room for the collector, but not for what follows it. */
+    @Test
+    void callsNestAsDeepAfterACollectionOnAFullStack() throws IOException {
+        String depth = "local n = 0 local function f() n = n + 1 f() end pcall(f) return n";
+        String first = run(depth);
+        for (int calls = 19_986; calls < 19_994; calls++) {
+            run("coroutine.wrap(function() local function over() over() end pcall(over) local n = " + calls
+                    + " local function spin() for i = 1, 3e6 do end end"
+                    + " local function work() for i = 1, 7 do pcall(spin) end end"
+                    + " local function f() n = n - 1 if n > 0 then f() else pcall(work) end end f() end)()");
+            assertEquals(first, run(depth));
+        }
+    }
+
+    @Test
+    void replyIsRightOrAnErrorHoweverDeepCallsNest() throws IOException {
+        assertEquals(
+                "1048576",
+                run("local function deep() local ok, reply = pcall(deep) return ok and reply or redis.call('long') end"
+                        + " return #deep()"));
+    }
+
     @Test
     void scriptSeesNothingOfEarlierOnes() throws IOException {
         String probe = "return {#string, #_G, cjson.encode(1 / 3), redis.call('x') == 1 and {} or 1, math.random(1e9)}";
@@ -99,7 +121,7 @@ class LuaEngineTest extends WithEngine {
                 "table.insert(_G, 1)",
                 "getmetatable('').__index = nil",
                 "setmetatable(_G, nil)",
-                "cjson.encode_number_precision(3)",
+                "cjson.encode_number_precision(3) cjson.encode_number_precision(4)",
                 "redis.setresp(3)",
                 "math.randomseed(1)")) {
             try {
@@ -199,6 +221,10 @@ class LuaEngineTest extends WithEngine {
     void smallTableCannotStandForAnEndlessReply() {
         assertTrue(failure("local t = {} t[1], t[2] = t, t return t").contains("too many steps"));
         assertTrue(failure("local t, s = {}, ('x'):rep(2 ^ 20) for i = 1, 600 do t[i] = {map = {a = s}} end return t")
+                .contains("longer than 512 MB"));
+        assertTrue(failure(
+                        "local t, s = {}, ('x'):rep(2 ^ 20) for i = 1, 600 do t[i] = {verbatim_string = {string = s}} end"
+                                + " for i = 1, 998 do t = {t} end return t")
                 .contains("longer than 512 MB"));
     }
 

@@ -61,6 +61,12 @@ class MemoryTest extends WithEngine {
         assertEquals("1", run(ROWS + "rows() spin() return 1"));
     }
 
+    @Test
+    void optionsKeepNothing() throws IOException {
+        assertEquals("1", run("for i = 1, 1e6 do cjson.encode_keep_buffer(true) end return 1"));
+        assertTrue(failure("cjson.encode_keep_buffer({})").contains("an option can't be a table"));
+    }
+
     /** Each makes this many kilobytes of garbage in a few of Lua's steps. A weak table shows when the collector has run. */
     @ParameterizedTest
     @CsvSource(
@@ -73,6 +79,8 @@ class MemoryTest extends WithEngine {
                 "112 | pcall(room)",
                 "1000 | text:match('(.*)', turns)",
                 "1000 | problem = select(2, pcall(function() error(problem) end))",
+                "4000 | text:upper()",
+                "4000 | ('x'):rep(2 ^ 20)",
                 "1000 | redis.call('long')"
             })
     void collectorRunsAtTheSameMomentHoweverFastGarbageIsMade(int kilobytes, String garbage) throws IOException {

@@ -44,11 +44,13 @@ record Library(String name, byte[] source, List<Function> functions) {
             } else if (end == source.length) {
                 throw new CommandException("ERR Invalid library metadata");
             }
-            List<String> words = List.of(line.substring(2).split(" +"));
-            if (!words.get(0).equalsIgnoreCase("lua")) {
-                throw new CommandException("ERR Engine '" + words.get(0) + "' not found");
+            List<String> words = List.of(line.split(" +"));
+            String name = name(words);
+            String engine = words.get(0).substring(2);
+            if (!engine.equalsIgnoreCase("lua")) {
+                throw new CommandException("ERR Engine '" + engine + "' not found");
             }
-            return new Header(name(words), Arrays.copyOfRange(source, end, source.length));
+            return new Header(name, Arrays.copyOfRange(source, end, source.length));
         }
 
         private static String name(List<String> words) {

@@ -309,10 +309,10 @@ class PutBackTest extends WithQueue {
 
     private void assertLeft(String elements) {
         Guest other = shell.connect();
-        do {
+        for (int quiet = 0; quiet < 3; quiet = shell.loop.submitted.isEmpty() ? quiet + 1 : 0) {
             received(other);
             settle();
-        } while (!shell.loop.submitted.isEmpty());
+        }
         assertEquals("$" + elements, other.read(Consistency.LOW, "all").received());
     }
 }
