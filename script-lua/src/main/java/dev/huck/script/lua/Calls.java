@@ -42,6 +42,9 @@ final class Calls {
     /** So many always fit. */
     private static final int SHORT = 1 << 20;
 
+    /** The least level of {@code redis.log} that Redis shows by default. */
+    private static final int NOTICE = 2;
+
     private final Stack main;
     /** Coroutines that have called; Lua keeps them until they are closed. */
     private final Set<Lua> others = new LinkedHashSet<>();
@@ -89,7 +92,11 @@ final class Calls {
             return 1;
         });
         add("say", stack -> {
-            LOG.info("a script says: {}", stack.text(1));
+            if (stack.number(1) >= NOTICE) {
+                LOG.info("a script says: {}", stack.text(2));
+            } else if (LOG.isDebugEnabled()) {
+                LOG.debug("a script says: {}", stack.text(2));
+            }
             return 0;
         });
         main.lua.lua_pushthread(main.state);
@@ -232,6 +239,7 @@ final class Calls {
      * @throws CommandException if it is none, or the script may not go on
      */
     private Command takeCommand(Stack stack) {
+        spent += COMMAND; // also for one that is refused
         int count = stack.top();
         if (count == 0) {
             throw new CommandException("ERR Please specify at least one argument for this redis lib call");
@@ -250,7 +258,7 @@ final class Calls {
         if (excess != null) {
             throw new CommandException("ERR the script's command is " + excess);
         }
-        spent += COMMAND + length / BYTES;
+        spent += length / BYTES;
         // The sandbox stops it soon, but it must not go on with commands until then.
         if (spent > MOST || collisions.steps() > MOST) {
             throw new CommandException("ERR the script took too many steps");

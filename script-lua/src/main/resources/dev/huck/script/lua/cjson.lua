@@ -21,7 +21,7 @@ end
 
 local function quoted(text)
   if #text > 100 then
-    sandbox.spend(#text / 16)
+    sandbox.spend(#text / 4)
   end
   if find(text, '[%c"\\/]') then
     text = made(gsub(text, '[%c"\\/]', escapes))

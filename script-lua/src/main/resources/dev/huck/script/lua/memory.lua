@@ -36,6 +36,7 @@ end
 
 -- Before a script is compiled or run.
 function sandbox.tidy()
+  pcall(error) -- An overflow that was caught in the last call that fits leaves that array doubled, until another error is caught.
   if used() > 2 * left + SLACK or isStale then
     collect()
     settleCalls()

@@ -18,6 +18,7 @@ local LONG = java.long -- bytes of a string of which Lua hashes only some
 local LONGEST = 32 * 1024 * 1024 -- bytes of a string
 local TOGETHER = 16 * LONGEST -- of all long strings that a script makes
 local PIECE = 8192 -- bytes that Lua's string functions write at once
+local LINE = 1000 -- steps for a line of the log, and one more for each byte
 local JOINING = 40 -- steps for "..": nothing else makes strings so cheaply, and each slows down every later collection
 
 local NAN = "-nan" -- as 0/0 is written on x86-64
@@ -349,7 +350,9 @@ function redis.log(level, ...)
   for i = 1, #values do
     words[i] = globals.tostring(values[i])
   end
-  java.say(tables.concat(words, " "))
+  local line = tables.concat(words, " ")
+  spend(LINE + #line)
+  java.say(level, line)
 end
 
 function redis.setresp(...)

@@ -84,6 +84,8 @@ class LuaEngineTest extends WithEngine {
             run("for i = 1, 2e6 do end"); // Long enough for a collection.
             assertEquals(first, run(depth));
         }
+        run("local function none() end local function full() if pcall(none) then full() end end full()");
+        assertEquals(first, run(depth));
     }
 
     /** At one of these depths there is room for the collector, but not for what follows it. */

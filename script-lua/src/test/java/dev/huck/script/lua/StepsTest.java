@@ -54,6 +54,8 @@ class StepsTest extends WithEngine {
                 "pcall(string.format, 'LONG%d')",
                 "pcall(struct.unpack, 's', text)",
                 "pcall(struct.size, 'cLONG')",
+                "pcall(cjson.encode, {text, type})",
+                "redis.log(redis.LOG_DEBUG, text)",
                 "cjson.decode(text)"
             })
     void readingALongStringCounts(String work) throws IOException {
@@ -148,6 +150,11 @@ class StepsTest extends WithEngine {
             })
     void removingFromAFullTableIsCheapWithoutNewKeys(String fill, String work) throws IOException {
         assertEquals(2000, turns("local t = {} for i = 1, 4096 do " + fill + " end", work, 2000));
+    }
+
+    @Test
+    void commandThatIsRefusedCounts() throws IOException {
+        assertTrue(turns("", "redis.pcall('get', nil)", 20_000) < 20_000);
     }
 
     @Test
