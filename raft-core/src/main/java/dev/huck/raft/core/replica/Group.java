@@ -185,7 +185,9 @@ final class Group {
                 cluster::figures,
                 host.environment().wallNanos());
         this.requests = new Requests(host, stage, raft, machine, this::notLeader, mailbox::post, peers::send);
-        this.forwardServer = new ForwardServer(environment, stage, raft, machine::connect, peers::send, mailbox::post);
+        // A follower that has moved gets its answers also before the configuration has its new address.
+        this.forwardServer = new ForwardServer(
+                environment, stage, raft, machine::connect, answer -> peers.send(answer.to(), answer), mailbox::post);
         this.shutdown = new Shutdown(
                 environment,
                 stage,
