@@ -264,10 +264,7 @@ public final class OwnPlace {
         }
     }
 
-    /**
-     * Announces this node to one member after another until the configuration is correct; followers pass the message
-     * on. Messages may be lost, and a correction may be truncated.
-     */
+    /** Announces this node until the configuration is correct: messages may be lost, and a correction truncated. */
     private void announce() {
         if (isMisplaced()) {
             speak();
@@ -340,23 +337,32 @@ public final class OwnPlace {
         if (seen.leader() == self.storeId()) {
             propose.accept(Change.of(new Change.Update(self.storeId(), self.address(), self.versions())));
         } else {
-            List<Member> others = seen.configuration().members().stream()
-                    .filter(member -> member.storeId() != self.storeId())
-                    .toList();
             // Sent as a voter, which a joining node never does. So if this node was removed, it is not taken for a
             // request to rejoin.
             JoinRequest here = request(
                     joining != null
                             ? new JoinRequest(self, false, readmit)
                             : new JoinRequest(self.as(Member.Part.VOTER), false, false));
-            if (!others.isEmpty()) {
-                peers.send(others.get(turn++ % others.size()).storeId(), here);
-            }
-            if (told != null && seen.leader() == 0) {
-                told.next(place -> peers.send(place, 0, here));
+            if (seen.leader() != 0) {
+                peers.send(seen.leader(), here);
+            } else {
+                tryNext(seen.configuration(), here);
             }
         }
         stage.schedule(nextRetry(), this::announceOnce);
+    }
+
+    /** Sends to the next member, and to the next address that this node was told; they pass the message on. */
+    private void tryNext(Configuration configuration, JoinRequest here) {
+        List<Member> others = configuration.members().stream()
+                .filter(member -> member.storeId() != self.storeId())
+                .toList();
+        if (!others.isEmpty()) {
+            peers.send(others.get(turn++ % others.size()).storeId(), here);
+        }
+        if (told != null) {
+            told.next(place -> peers.send(place, 0, here));
+        }
     }
 
     public void stop() {

@@ -148,6 +148,16 @@ class OwnPlaceTest {
         assertEquals(List.of(new JoinRequest(member(9, "host:9", Part.VOTER), false, false)), askedWithin(SECOND / 10));
     }
 
+    /** The others may have moved too, so that trying them in turn takes long. */
+    @Test
+    void aMemberThatHasMovedTellsTheLeaderIfItKnowsOneAndOtherwiseEachMemberInTurn() {
+        leader = 2;
+        inForce(5, member(1, "host:1", Part.VOTER), member(2, "host:2", Part.VOTER), member(9, "gone:9", Part.VOTER));
+        assertEquals(Set.of("host:2"), askedInThreeTurns());
+        leader = 0;
+        assertEquals(Set.of("host:1", "host:2"), askedInThreeTurns());
+    }
+
     @Test
     void aMemberThatNoLeaderFindsAlsoSpeaksToTheAddressThatItWasTold() {
         leader = 0; // All have moved at once: nobody is where the configuration says.
