@@ -110,7 +110,7 @@ final class Branch extends Node {
 
     @Override
     Branch copy(Captures captures) {
-        return new Branch(captures.epoch(), keys, children.clone(), counts.copy());
+        return new Branch(captures.epoch(), keys.lent(), children.clone(), counts.copy());
     }
 
     @Override

@@ -236,16 +236,19 @@ public final class KeyTree implements SortedEntries {
             fetch(nodes);
         }
         Keys[] keys = new Keys[waiting];
+        int[] counts = new int[waiting];
         int[] places = new int[waiting];
         for (int i = 0; i < waiting; i++) {
             keys[i] = nodes[i].keys;
+            counts[i] = keys[i].count();
             places[i] = keys[i].find(waitingKeys[i]);
         }
         captures.refresh();
         for (int i = 0; i < waiting; i++) {
             Leaf leaf = (Leaf) nodes[i];
-            // An earlier write may have split this leaf; then its keys have changed.
-            if (places[i] >= 0 && leaf.keys == keys[i] && !captures.hold(leaf.epoch)) {
+            // An earlier write may have split this leaf, or added a key to it.
+            boolean isUnchanged = leaf.keys == keys[i] && leaf.size() == counts[i];
+            if (places[i] >= 0 && isUnchanged && !captures.hold(leaf.epoch)) {
                 bytes += waitingValues[i].length - leaf.values.length(places[i]);
                 leaf.set(places[i], waitingKeys[i], waitingValues[i], overwritten);
             } else {
@@ -274,7 +277,7 @@ public final class KeyTree implements SortedEntries {
     private void fetch(Node[] nodes) {
         int sum = 0;
         for (Node node : nodes) {
-            sum += node.keys.count();
+            sum += node.keys.touch();
         }
         fetched = sum;
     }

@@ -6,35 +6,40 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The sorted keys of a tree node, compared as unsigned bytes. Immutable, so copies of a node share them.
+ * The sorted keys of a tree node, compared as unsigned bytes. They are changed in place unless they are {@link #lent}: a copy for
+ * each change would live long enough to be taken for old, and only a collection of the whole heap frees those. Of methods that
+ * return keys, use only the result afterwards.
  *
  * <p>For each key there is a head: the eight bytes after the prefix that all keys share. The heads are in one array,
  * and most searches read nothing else, because fetching keys from memory costs more than comparing them.
  */
 final class Keys {
-    static final Keys NONE = new Keys(new PackedStrings(), 0, new long[0], 0, 0, 0);
+    static final Keys NONE = new Keys(new PackedStrings(), 0, new long[0], 0, 0, 0).lent();
     private static final int DIFFER = -1;
     /** Heads per cache line. */
     private static final int LINE = 8;
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
-    private final ByteStrings all;
+    private ByteStrings all;
+    private int count;
     /** Length of a prefix that all keys have. */
     private final int shared;
-
-    private final long[] heads;
+    /** May have spare room at the end. */
+    private long[] heads;
     /** The length of every key, or {@link #DIFFER}. */
-    private final int length;
+    private int length;
     /** The first sixteen bytes of the common prefix, padded with zeros. */
     private final long first;
 
     private final long second;
+    private boolean isLent;
 
     private Keys(ByteStrings all, int shared, long[] heads, int length, long first, long second) {
         this.all = all;
         this.shared = shared;
         this.heads = heads;
+        this.count = heads.length;
         this.length = length;
         this.first = first;
         this.second = second;
@@ -81,7 +86,18 @@ final class Keys {
     }
 
     int count() {
+        return count;
+    }
+
+    /** Reads from the array that a search needs, so that it is in the cache. */
+    int touch() {
         return heads.length;
+    }
+
+    /** These, for a copy of their node. From now on a change copies them first. */
+    Keys lent() {
+        isLent = true;
+        return this;
     }
 
     byte[] get(int at) {
@@ -98,30 +114,30 @@ final class Keys {
      * @return its index, or {@code -1 - i} if it is missing and would be inserted at {@code i}
      */
     int find(byte[] key) {
-        if (heads.length == 0) {
+        if (count == 0) {
             return -1;
         }
         int side = side(key);
         if (side != 0) {
-            return side < 0 ? -1 : -heads.length - 1;
+            return side < 0 ? -1 : -count - 1;
         }
         long head = head(key, shared);
         // First compare one head per cache line. These reads are independent, so they overlap; those of a binary search
         // do not.
         int low = 0;
-        for (int i = LINE - 1; i < heads.length; i += LINE) {
+        for (int i = LINE - 1; i < count; i += LINE) {
             low += heads[i] < head ? LINE : 0;
         }
-        int end = Math.min(low + LINE - 1, heads.length);
+        int end = Math.min(low + LINE - 1, count);
         int from = low;
         for (int i = from; i < end; i++) {
             low += heads[i] < head ? 1 : 0;
         }
-        if (low < heads.length && heads[low] == head) {
+        if (low < count && heads[low] == head) {
             if (key.length == length && length <= shared + Long.BYTES) {
                 return low;
             }
-            for (; low < heads.length && heads[low] == head; low++) {
+            for (; low < count && heads[low] == head; low++) {
                 int order = all.compare(low, key);
                 if (order >= 0) {
                     return order == 0 ? low : -low - 1;
@@ -148,24 +164,37 @@ final class Keys {
 
     /** These keys with another one inserted. */
     Keys with(int at, byte[] key) {
-        ByteStrings more = all.part(0, heads.length).insert(at, key);
-        if (heads.length == 0 || side(key) != 0) {
-            return of(more, heads.length + 1);
+        if (count == 0 || side(key) != 0) {
+            return of(all.part(0, count).insert(at, key), count + 1);
+        } else if (isLent) {
+            return copy().with(at, key);
         }
-        long[] moreHeads = Arrays.copyOf(heads, heads.length + 1);
-        System.arraycopy(heads, at, moreHeads, at + 1, heads.length - at);
-        moreHeads[at] = head(key, shared);
-        return new Keys(more, shared, moreHeads, key.length == length ? length : DIFFER, first, second);
+        all = all.insert(at, key);
+        if (count == heads.length) {
+            heads = Arrays.copyOf(heads, (count / LINE + 1) * LINE);
+        }
+        System.arraycopy(heads, at, heads, at + 1, count - at);
+        heads[at] = head(key, shared);
+        length = key.length == length ? length : DIFFER;
+        count++;
+        return this;
     }
 
     Keys without(int at) {
-        if (heads.length == 1) {
+        if (count == 1) {
             return NONE;
+        } else if (isLent) {
+            return copy().without(at);
         }
         // The others may share more now, which the next split or merge makes use of.
-        long[] fewer = Arrays.copyOf(heads, heads.length - 1);
-        System.arraycopy(heads, at + 1, fewer, at, fewer.length - at);
-        return new Keys(all.part(0, heads.length).remove(at), shared, fewer, length, first, second);
+        all = all.remove(at);
+        count--;
+        System.arraycopy(heads, at + 1, heads, at, count - at);
+        return this;
+    }
+
+    private Keys copy() {
+        return new Keys(all.part(0, count), shared, Arrays.copyOf(heads, count), length, first, second);
     }
 
     /** The keys from one index (inclusive) to another (exclusive). */
@@ -175,6 +204,6 @@ final class Keys {
 
     /** These keys followed by others. */
     Keys and(Keys right) {
-        return of(all.and(right.all), heads.length + right.heads.length);
+        return of(all.and(right.all), count + right.count);
     }
 }

@@ -81,7 +81,7 @@ final class Leaf extends Node {
 
     @Override
     Leaf copy(Captures captures) {
-        return new Leaf(captures.epoch(), keys, values.copy(captures), marks);
+        return new Leaf(captures.epoch(), keys.lent(), values.copy(captures), marks);
     }
 
     @Override

@@ -12,6 +12,8 @@ final class PackedStrings implements ByteStrings {
 
     private static final int DIFFER = -1;
     private static final int[] ALL_EQUAL = {};
+    private static final byte[] NOTHING = {};
+    private static final int SPARE_ENDS = 7;
 
     /** Has spare room at the end. */
     private byte[] bytes;
@@ -19,7 +21,7 @@ final class PackedStrings implements ByteStrings {
     private int count;
     /** The length of every string, or {@link #DIFFER}. */
     private int length;
-    /** The end of each string, if their lengths differ. */
+    /** The end of each string, if their lengths differ. May have spare room too. */
     private int[] ends;
 
     PackedStrings() {
@@ -87,7 +89,7 @@ final class PackedStrings implements ByteStrings {
 
     @Override
     public ByteStrings remove(int at) {
-        return replace(at, 1, new byte[0], 0);
+        return replace(at, 1, NOTHING, 0);
     }
 
     /** Replaces, inserts or removes a string. */
@@ -112,14 +114,23 @@ final class PackedStrings implements ByteStrings {
         bytes = target;
         count += fresh - old;
         if (length == DIFFER) {
-            int[] moved = new int[count];
-            System.arraycopy(ends, 0, moved, 0, at);
-            for (int i = at; i < count; i++) {
-                moved[i] = i < at + fresh ? start + string.length : ends[i + old - fresh] + growth;
+            moveEnds(at + old, at + fresh, growth);
+            if (fresh == 1) {
+                ends[at] = start + string.length;
             }
-            ends = moved;
         }
         return this;
+    }
+
+    /** The strings from one index on are now at another, and end so many bytes later. */
+    private void moveEnds(int from, int to, int growth) {
+        if (count > ends.length) {
+            ends = Arrays.copyOf(ends, count + SPARE_ENDS);
+        }
+        System.arraycopy(ends, from, ends, to, count - to);
+        for (int i = to; i < count; i++) {
+            ends[i] += growth;
+        }
     }
 
     /** Returns the current array if the size fits, else a new one with an eighth of spare room for the next inserts. */
