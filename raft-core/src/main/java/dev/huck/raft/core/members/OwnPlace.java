@@ -346,14 +346,14 @@ public final class OwnPlace {
             if (seen.leader() != 0) {
                 peers.send(seen.leader(), here);
             } else {
-                tryNext(seen.configuration(), here);
+                announceToNext(seen.configuration(), here);
             }
         }
         stage.schedule(nextRetry(), this::announceOnce);
     }
 
     /** Sends to the next member, and to the next address that this node was told; they pass the message on. */
-    private void tryNext(Configuration configuration, JoinRequest here) {
+    private void announceToNext(Configuration configuration, JoinRequest here) {
         List<Member> others = configuration.members().stream()
                 .filter(member -> member.storeId() != self.storeId())
                 .toList();
