@@ -43,9 +43,11 @@ local function look()
     finally(colliding + extra > all and java.tooManyCollisions or "the script took too many steps")
   elseif all >= collection then
     collection = all + COLLECTION + all / 32
-    if not sandbox.collect(threads) then
+    local mayGoOn, emptied = sandbox.collect(threads)
+    if not mayGoOn then
       finally("the script keeps more than 256 MB of memory")
     end
+    steps = steps + emptied
     weight = sandbox.collisions.weigh(threads, all + colliding)
   end
   sethook(look, "", STEPS) -- Lua has counted the steps of this too.

@@ -56,11 +56,14 @@ local function keepsTooMuch(threads)
   end, MOST) > MOST
 end
 
--- In a script. Returns whether it may go on. Not every node counts, so the script's thread must do the same either way.
+-- In a script. Returns whether it may go on, and the steps for weak tables. Not every node counts, so the script's thread
+-- must do the same either way.
 function sandbox.collect(threads)
   isStale = true -- First, as any call may overflow the stack.
+  local sizes = sandbox.aside(sandbox.weakSizes)
   collect()
+  local steps = sandbox.aside(sandbox.emptied, sizes) or 0
   return not sandbox.aside(function()
     return left > MOST and keepsTooMuch(threads)
-  end)
+  end), steps
 end

@@ -7,21 +7,24 @@
 -- that has taken its place looks the same.
 local sandbox = ...
 local behind, helpers, pin, spend = sandbox.behind, sandbox.helpers, sandbox.pin, sandbox.spend
-local next, pcall, setmetatable, type = next, pcall, setmetatable, type
+local getmetatable, next, pcall, rawget, setmetatable, type = debug.getmetatable, next, pcall, rawget, setmetatable, type
 
 local ENTRIES = 64 -- as many count as a step
 local FIRST = 16 -- removals between two looks for a rebuild; one more after each look that finds none
 local REBUILT = 10 -- steps for each entry of a table that was rebuilt. Most rebuilds are not seen, so this stands for them too
+local EMPTIED = 12 -- steps for an entry that the collector has removed: as for other room that holds nil
 local WEAK = {__mode = "k"}
 
 local removed -- how many, for each table
 local reached -- the key that next has last returned, for each of these tables
 local looks -- the next one for each table: when it is due, how long after the last, and the key that it will try
+local withMetatable -- tables that are weak, or may become so
 local isUsed = true
 
 function sandbox.forgetRemoved()
   if isUsed then
     removed, reached, looks, isUsed = setmetatable({}, WEAK), setmetatable({}, WEAK), setmetatable({}, WEAK), false
+    withMetatable = setmetatable({}, WEAK)
   end
 end
 
@@ -31,12 +34,17 @@ local function hasOthers(table)
   return first ~= nil and next(table, first) ~= nil
 end
 
--- Counting its entries takes steps itself, which is enough for those of its list.
-local function spendOnRebuild(table)
+local function size(table)
   local entries = 0
   for _ in next, table do
     entries = entries + 1
   end
+  return entries
+end
+
+-- Counting its entries takes steps itself, which is enough for those of its list.
+local function spendOnRebuild(table)
+  local entries = size(table)
   if entries > #table then
     spend(REBUILT * (entries - #table))
   end
@@ -69,6 +77,33 @@ function helpers.STORED(table, key, value)
       lookForRebuild(table, key, count)
     end
   end
+end
+
+-- A table is about to get a metatable.
+function sandbox.mayBecomeWeak(table)
+  withMetatable[table], isUsed = true, true
+end
+
+-- Returns the number of entries of each weak table. To be called aside, before a collection.
+function sandbox.weakSizes()
+  local sizes = setmetatable({}, WEAK)
+  for table in next, withMetatable do
+    local meta = getmetatable(table)
+    sizes[table] = meta and rawget(meta, "__mode") and size(table)
+  end
+  return sizes
+end
+
+-- Returns the steps for what has been removed from them since. To be called aside, after the collection.
+function sandbox.emptied(sizes)
+  local sum = 0
+  for table, before in next, sizes do
+    local gone = before and before - size(table) or 0
+    if gone > 0 then
+      removed[table], sum = (removed[table] or 0) + gone, sum + gone
+    end
+  end
+  return EMPTIED * sum
 end
 
 -- Counts one pass through a table.

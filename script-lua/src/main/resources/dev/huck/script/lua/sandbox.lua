@@ -116,6 +116,7 @@ function globals.setmetatable(table, meta)
     error("Attempt to modify a readonly table", 0)
   elseif type(table) == "table" and getmetatable(table) == nil then
     sandbox.pinKeys(table)
+    sandbox.mayBecomeWeak(table)
   end
   return setmetatable(table, meta)
 end

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,6 +56,16 @@ class MemoryTest extends WithEngine {
         String failure = failure(ROWS + keep);
         assertTrue(failure.contains("keeps more than 256 MB"), failure);
         assertEquals("3", run("return 3"));
+    }
+
+    /** Storing an entry takes three steps here, and its room stays when the collector has removed it: 480 MB in all. */
+    @Test
+    void roomThatIsEmptiedInWeakTablesCounts() {
+        String fill =
+                IntStream.range(0, 256).mapToObj(i -> " t.k" + i + " = junk").collect(Collectors.joining());
+        String failure = failure("local kept, weak = {}, {__mode = 'v'} for i = 1, 47000 do"
+                + " local t, junk = setmetatable({}, weak), {}" + fill + " kept[i] = t end");
+        assertTrue(failure.contains("too many steps"), failure);
     }
 
     @Test
