@@ -1,6 +1,7 @@
 package dev.huck.example.clone;
 
 import dev.huck.example.clone.common.Arguments;
+import dev.huck.example.clone.common.Redelivery;
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Dump;
 import dev.huck.example.clone.data.Queues;
@@ -72,6 +73,7 @@ public final class CloneMachine implements Machine {
     private final Transactions transactions;
     private final Scripts scripts;
     private final Eviction eviction;
+    private final Redelivery redelivery;
     private final HeapSize heapSize;
     private final RdbImport imports;
     private final RdbExport exports;
@@ -95,14 +97,16 @@ public final class CloneMachine implements Machine {
         scripts = new Scripts(database, queues, eviction);
         imports = new RdbImport(database, queues, scripts);
         exports = new RdbExport(database, scripts);
+        redelivery = new Redelivery(database);
         Growth growth = new Growth(database);
-        commands = table(database, queues, transactions, scripts, eviction, growth, imports);
+        commands = table(queues, growth);
         heapSize = new HeapSize(database, commands, heap, System::nanoTime);
         growth.consistOf(commands);
         imports.consistOf(commands);
         eviction.consistOf(commands);
         transactions.consistOf(commands);
         scripts.consistOf(commands);
+        redelivery.consistOf(commands);
     }
 
     @Override
@@ -153,12 +157,14 @@ public final class CloneMachine implements Machine {
         Database.Image image = database.capture();
         Scripts.Image known = scripts.capture();
         RdbProgress progress = imports.capture();
+        Redelivery.Image unconfirmed = redelivery.capture();
         return new Snapshot() {
             @Override
             public void writeTo(DataOutput out) throws IOException {
                 Dump.write(image, out);
-                known.write(out, progress.isOn());
-                progress.write(out);
+                known.write(out, progress.isOn() || !unconfirmed.isEmpty());
+                progress.write(out, !unconfirmed.isEmpty());
+                unconfirmed.write(out);
             }
 
             @Override
@@ -173,6 +179,7 @@ public final class CloneMachine implements Machine {
         Dump.read(in, database);
         scripts.restore(in);
         imports.restore(in);
+        redelivery.restore(in);
     }
 
     /** The data, to look into it. */
@@ -187,7 +194,10 @@ public final class CloneMachine implements Machine {
 
     @Override
     public long nextTick() {
-        return eviction.isDue() ? 0 : imports.isOn() ? Long.MAX_VALUE : database.nextTick();
+        if (eviction.isDue()) {
+            return 0;
+        }
+        return imports.isOn() ? Long.MAX_VALUE : Math.min(database.nextTick(), redelivery.nextTick());
     }
 
     @Override
@@ -200,11 +210,12 @@ public final class CloneMachine implements Machine {
         return Database.COUNT;
     }
 
-    /** Removes keys whose time is over, and those for which there is no room. */
+    /** Removes keys whose time is over or for which there is no room, and puts back pops that were not confirmed. */
     @Override
-    public void tick(WriteContext context) {
+    public void tick(WriteContext context) throws IOException {
         if (!imports.isOn()) {
             database.tick(context);
+            redelivery.tick(context);
         }
         eviction.evict(context);
     }
@@ -216,23 +227,17 @@ public final class CloneMachine implements Machine {
 
     @Override
     public Map<String, Map<String, String>> info() {
-        return Figures.of(database, eviction, scripts);
+        return Figures.of(database, eviction, scripts, redelivery);
     }
 
-    private static CommandTable table(
-            Database database,
-            Queues queues,
-            Transactions transactions,
-            Scripts scripts,
-            Eviction eviction,
-            Growth growth,
-            RdbImport imports) {
+    private CommandTable table(Queues queues, Growth growth) {
         CommandTable.Builder table = CommandTable.builder()
                 .around(handler -> imports.around(
                         eviction.around(growth.around(database.notifications().around(handler, KeyEvents::new)))));
         new Databases(database, queues).declare(table);
         InDatabase.declare(table);
         eviction.declare(table);
+        redelivery.declare(table);
         new Strings(database).declare(table);
         new Substrings(database).declare(table);
         new CommonSubsequence(database).declare(table);
@@ -247,7 +252,7 @@ public final class CloneMachine implements Machine {
         new Sort(database, queues).declare(table);
         Lists lists = new Lists(database, queues);
         lists.declare(table);
-        new ListMoves(database, lists, queues).declare(table);
+        new ListMoves(database, lists, queues, redelivery).declare(table);
         new ListPositions(database, lists).declare(table);
         new Hashes(database).declare(table);
         new Sets(database).declare(table);
@@ -255,7 +260,7 @@ public final class CloneMachine implements Machine {
         SortedSets sorted = new SortedSets(database, queues);
         sorted.declare(table);
         new SortedSetRanges(database, sorted).declare(table);
-        new SortedSetPops(database, sorted, queues).declare(table);
+        new SortedSetPops(database, sorted, queues, redelivery).declare(table);
         new SortedSetMath(database, sorted).declare(table);
         new GeoMembers(database, sorted).declare(table);
         new GeoSearch(database, sorted).declare(table);

@@ -1,5 +1,6 @@
 package dev.huck.example.clone;
 
+import dev.huck.example.clone.common.Redelivery;
 import dev.huck.example.clone.data.Contents;
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Settings;
@@ -14,7 +15,8 @@ final class Figures {
     private Figures() {}
 
     /** Lines by the title of their section. */
-    static Map<String, Map<String, String>> of(Database database, Eviction eviction, Scripts scripts) {
+    static Map<String, Map<String, String>> of(
+            Database database, Eviction eviction, Scripts scripts, Redelivery redelivery) {
         Map<String, Map<String, String>> sections = new LinkedHashMap<>();
         Map<String, String> memory = memory(database);
         memory.putAll(scripts.info());
@@ -24,6 +26,7 @@ final class Figures {
         Map<String, String> stats = new LinkedHashMap<>();
         stats.put("expired_keys", Long.toString(database.countExpired()));
         stats.put("evicted_keys", Long.toString(eviction.evicted()));
+        stats.put("unconfirmed_pops", Integer.toString(redelivery.size()));
         sections.put("Stats", stats);
         sections.put("Keyspace", keyspace(database));
         return sections;

@@ -22,6 +22,7 @@ import java.util.SplittableRandom;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
@@ -107,15 +108,45 @@ class CloneStormTest {
         assertNothingIsLost(onABadNetwork(leaving(CloneMachine::new, true)));
     }
 
+    @Test
+    void withRedeliveryNothingIsLostWhenNodesDie() {
+        assertNothingIsLost(leaving(() -> redelivering(1000), true, () -> false));
+    }
+
+    @Test
+    void withoutRedeliveryAnElementThatIsLostWithANodeIsFound() {
+        StormFailure found = assertThrows(
+                StormFailure.class, leaving(CloneMachine::new, true).seeds(200)::run);
+        assertTrue(found.getMessage().contains("taken for a client that had left"), found.getMessage());
+    }
+
+    @Test
+    void redeliveryGivesNothingOutTwiceWhileNoNodeDies() {
+        onABadNetwork(lists(() -> redelivering(4000)))
+                .seeds(SEEDS)
+                .from(Long.getLong("huck.storm.from", 1))
+                .run();
+    }
+
+    private static Machine redelivering(int millis) {
+        CloneMachine machine = new CloneMachine();
+        new DirectNode(machine).send("config-set", Settings.REDELIVER_AFTER, millis);
+        return machine;
+    }
+
     private void assertNothingIsLost(Storm leaving) {
         leaving.seeds(SEEDS).from(Long.getLong("huck.storm.from", 1)).run();
         assertTrue(checks.get() > SEEDS, "only " + checks + " clients have left");
     }
 
     private Storm leaving(Supplier<Machine> machines, boolean pushesAtOnce) {
+        return leaving(machines, pushesAtOnce, this::sessionHasEnded);
+    }
+
+    private Storm leaving(Supplier<Machine> machines, boolean pushesAtOnce, BooleanSupplier isExcused) {
         return Storm.of(machines).comparingStatesEvery(0).programs(random -> {
             warnings.list.clear();
-            return List.of(new LeavingClients(pushesAtOnce, checks::incrementAndGet, this::sessionHasEnded));
+            return List.of(new LeavingClients(pushesAtOnce, checks::incrementAndGet, isExcused));
         });
     }
 

@@ -53,6 +53,7 @@ final class DirectNode implements Commands {
     private final List<String> published = new ArrayList<>();
     private final List<Supplier<Command>> proposed = new ArrayList<>();
     private @Nullable Supplier<List<Command>> putBack;
+    private @Nullable Command receipt;
     private long written;
     private int version = Upgrade.SCRIPTS;
     private boolean hasJustStarted;
@@ -113,6 +114,11 @@ final class DirectNode implements Commands {
         return Objects.requireNonNull(putBack).get().stream()
                 .map(write -> connect().ask(write).result())
                 .toList();
+    }
+
+    /** The reply of the last pop has reached its client. */
+    void confirm() {
+        connect().ask(Objects.requireNonNull(receipt));
     }
 
     /** Writes what reads have proposed. */
@@ -400,6 +406,12 @@ final class DirectNode implements Commands {
         @Override
         public void ifUndelivered(Supplier<List<Command>> writes) {
             putBack = writes;
+        }
+
+        @Override
+        public boolean ifDelivered(Command write) {
+            receipt = write;
+            return true;
         }
 
         private interface Body {

@@ -112,6 +112,18 @@ public interface WriteContext extends ReadContext {
     default void ifUndelivered(Supplier<List<Command>> writes) {}
 
     /**
+     * Asks for a receipt: the client's node sends this write once it has passed the reply on. A node that dies puts nothing
+     * {@linkplain #ifUndelivered back}. So a machine that must not lose what it gives out keeps it, and offers it again if no
+     * receipt comes in time. The client may have got it all the same.
+     *
+     * @param write a command of the machine, which runs with all rights. It is repeated for a minute if it fails, so it may run twice
+     * @return the same on every node: false if no receipt will come, which is so where the command could not {@linkplain #await wait}
+     */
+    default boolean ifDelivered(Command write) {
+        return false;
+    }
+
+    /**
      * Runs the commands that {@linkplain #await wait} for a topic again, directly after this one: the one that has waited
      * longest first, until one has to go on waiting.
      *

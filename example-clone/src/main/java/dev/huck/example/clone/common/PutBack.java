@@ -27,6 +27,7 @@ public final class PutBack {
     private static final int BYTES_A_WORD = 16;
 
     private final Database database;
+    private final Redelivery redelivery;
     private final String name;
     private final Adder adder;
 
@@ -42,7 +43,8 @@ public final class PutBack {
         void add(WriteContext context, byte[] key, @Nullable Value old, List<byte[]> words);
     }
 
-    public PutBack(Database database, String name, Adder adder) {
+    public PutBack(Database database, Redelivery redelivery, String name, Adder adder) {
+        this.redelivery = redelivery;
         this.database = database;
         this.name = name;
         this.adder = adder;
@@ -68,7 +70,7 @@ public final class PutBack {
     public <E> void prepare(
             WriteContext context, byte[] key, Value from, List<E> taken, Function<E, List<byte[]>> words) {
         int number = database.selected();
-        context.ifUndelivered(() -> {
+        redelivery.taken(context, () -> {
             List<Command> commands = new ArrayList<>();
             int left = taken.size();
             while (left > 0) {

@@ -18,19 +18,32 @@ import java.util.stream.Collectors;
  * @param samples among how many keys one is chosen
  * @param streamBlock the most entries in one of the {@code StreamBlocks}; 0 for any number
  * @param heapSize of a node, in bytes, for {@link Room}; 0 if it is not known
+ * @param redeliverAfter the milliseconds after which a pop is put back if the client's node has not confirmed it; 0 for never
  */
-public record Settings(String events, long maxMemory, Policy policy, int samples, long streamBlock, long heapSize) {
+public record Settings(
+        String events,
+        long maxMemory,
+        Policy policy,
+        int samples,
+        long streamBlock,
+        long heapSize,
+        long redeliverAfter) {
     public static final String EVENTS = "notify-keyspace-events";
     public static final String MAX_MEMORY = "maxmemory";
     public static final String POLICY = "maxmemory-policy";
     static final String SAMPLES = "maxmemory-samples";
     public static final String STREAM_BLOCK = "stream-node-max-entries";
     public static final String HEAP_SIZE = "heap-size";
+    public static final String REDELIVER_AFTER = "redeliver-after";
 
     /** Redis looks at 5 keys, but remembers good candidates. */
-    public static final Settings DEFAULT = new Settings("", 0, Policy.NOEVICTION, 10, 100, 0);
+    public static final Settings DEFAULT = new Settings("", 0, Policy.NOEVICTION, 10, 100, 0, 0);
 
     private static final int MOST_SAMPLES = 64;
+    /** A shorter time would be over before a node that is well has confirmed a pop, and was probably meant in seconds. */
+    private static final long SOONEST_REDELIVERY = 1000;
+
+    private static final long LATEST_REDELIVERY = 86_400_000;
     private static final Pattern SIZE = Pattern.compile("(\\d{1,19})([kmg]?)(b?)");
 
     /** The values of {@code maxmemory-policy}. */
@@ -67,7 +80,9 @@ public record Settings(String events, long maxMemory, Policy policy, int samples
                 STREAM_BLOCK,
                 Long.toString(streamBlock),
                 HEAP_SIZE,
-                Long.toString(heapSize));
+                Long.toString(heapSize),
+                REDELIVER_AFTER,
+                Long.toString(redeliverAfter));
     }
 
     /** These with the changes of a command: names and values in turn. */
@@ -88,16 +103,17 @@ public record Settings(String events, long maxMemory, Policy policy, int samples
      * @throws CommandException in Redis's words if the value is wrong
      */
     Settings with(String name, String value) {
-        return switch (name) {
-            case EVENTS ->
-                new Settings(Notifications.classes(value), maxMemory, policy, samples, streamBlock, heapSize);
-            case MAX_MEMORY -> new Settings(events, size(name, value), policy, samples, streamBlock, heapSize);
-            case POLICY -> new Settings(events, maxMemory, policy(value), samples, streamBlock, heapSize);
-            case SAMPLES -> new Settings(events, maxMemory, policy, samples(value), streamBlock, heapSize);
-            case STREAM_BLOCK -> new Settings(events, maxMemory, policy, samples, streamBlock(value), heapSize);
-            case HEAP_SIZE -> new Settings(events, maxMemory, policy, samples, streamBlock, size(name, value));
-            default -> throw new CommandException("ERR there is no such setting");
-        };
+        if (!all().containsKey(name)) {
+            throw new CommandException("ERR there is no such setting");
+        }
+        return new Settings(
+                name.equals(EVENTS) ? Notifications.classes(value) : events,
+                name.equals(MAX_MEMORY) ? size(name, value) : maxMemory,
+                name.equals(POLICY) ? policy(value) : policy,
+                name.equals(SAMPLES) ? samples(value) : samples,
+                name.equals(STREAM_BLOCK) ? streamBlock(value) : streamBlock,
+                name.equals(HEAP_SIZE) ? size(name, value) : heapSize,
+                name.equals(REDELIVER_AFTER) ? redeliverAfter(value) : redeliverAfter);
     }
 
     /** As in Redis, 1k is 1,000 bytes and 1kb 1,024. */
@@ -139,6 +155,17 @@ public record Settings(String events, long maxMemory, Policy policy, int samples
             throw wrong(STREAM_BLOCK, "argument must be between 0 and " + Long.MAX_VALUE + " inclusive");
         }
         return Long.parseLong(value);
+    }
+
+    private static long redeliverAfter(String value) {
+        long millis = value.matches("\\d{1,18}") ? Long.parseLong(value) : -1;
+        if (millis != 0 && (millis < SOONEST_REDELIVERY || millis > LATEST_REDELIVERY)) {
+            throw wrong(
+                    REDELIVER_AFTER,
+                    "argument must be 0, or between " + SOONEST_REDELIVERY + " and " + LATEST_REDELIVERY
+                            + " milliseconds");
+        }
+        return millis;
     }
 
     static CommandException wrong(String name, String why) {

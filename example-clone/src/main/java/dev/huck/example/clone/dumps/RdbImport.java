@@ -2,6 +2,7 @@ package dev.huck.example.clone.dumps;
 
 import static dev.huck.raft.api.Arity.arity;
 
+import dev.huck.example.clone.common.Unheard;
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Queues;
 import dev.huck.example.clone.scripts.Scripts;
@@ -190,7 +191,7 @@ public final class RdbImport {
             throw new CommandException("STALE this is not what the import needs next; see IMPORT STATUS");
         }
         WriteContext own = new RdbSteps.Timeless(context);
-        commands.run(own, Command.of("function", "flush"), new RdbSteps.Unheard());
+        commands.run(own, Command.of("function", "flush"), new Unheard());
         commands.run(own, Command.of("flushall"), reply);
     }
 

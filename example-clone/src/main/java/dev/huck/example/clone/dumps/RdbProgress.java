@@ -66,9 +66,9 @@ public record RdbProgress(String run, long step, String note, String failure, @N
         return all.array();
     }
 
-    /** The end of a snapshot, and only there during an import. */
-    public void write(DataOutput out) throws IOException {
-        if (isOn()) {
+    /** After the scripts in a snapshot, and only during an import or if something follows. */
+    public void write(DataOutput out, boolean isFollowed) throws IOException {
+        if (isOn() || isFollowed) {
             out.writeUTF(run);
             out.writeLong(step);
             out.writeUTF(note);

@@ -1,6 +1,7 @@
 package dev.huck.example.clone.dumps;
 
 import dev.huck.example.clone.common.CommonCommands;
+import dev.huck.example.clone.common.Unheard;
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Queues;
 import dev.huck.raft.api.Command;
@@ -65,7 +66,7 @@ final class RdbSteps {
         Unheard reply = new Unheard();
         try {
             table.run(context, part, reply);
-            return reply.error;
+            return reply.error();
         } catch (CommandException e) {
             return String.valueOf(e.getMessage());
         }
@@ -156,48 +157,5 @@ final class RdbSteps {
         public void publishToShard(byte[] channel, byte[] message, Reply reply) {
             write.publishToShard(channel, message, reply);
         }
-    }
-
-    /** A reply of which only an error counts. */
-    static final class Unheard implements Reply {
-        private @Nullable String error;
-
-        @Override
-        public void error(String message) {
-            error = message;
-        }
-
-        @Override
-        public void simple(String text) {}
-
-        @Override
-        public void integer(long value) {}
-
-        @Override
-        public void bulk(byte[] bytes, int offset, int length) {}
-
-        @Override
-        public void nil() {}
-
-        @Override
-        public void nilArray() {}
-
-        @Override
-        public void array(int size) {}
-
-        @Override
-        public void map(int size) {}
-
-        @Override
-        public void set(int size) {}
-
-        @Override
-        public void decimal(double value) {}
-
-        @Override
-        public void bool(boolean value) {}
-
-        @Override
-        public void verbatim(String text) {}
     }
 }

@@ -6,6 +6,7 @@ import static dev.huck.raft.api.Arity.atLeast;
 import dev.huck.example.clone.common.MultiPop;
 import dev.huck.example.clone.common.MultiPops;
 import dev.huck.example.clone.common.PutBack;
+import dev.huck.example.clone.common.Redelivery;
 import dev.huck.example.clone.common.Waiting;
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.ListValue;
@@ -35,17 +36,17 @@ public final class ListMoves {
     private final PutBack backLeft;
     private final PutBack backRight;
 
-    public ListMoves(Database database, Lists lists, Queues queues) {
+    public ListMoves(Database database, Lists lists, Queues queues, Redelivery redelivery) {
         this.database = database;
         this.lists = lists;
         this.queues = queues;
         waiting = new Waiting(database, queues);
-        backLeft = putBack("lpush-back", true);
-        backRight = putBack("rpush-back", false);
+        backLeft = putBack(redelivery, "lpush-back", true);
+        backRight = putBack(redelivery, "rpush-back", false);
     }
 
-    private PutBack putBack(String name, boolean atLeft) {
-        return new PutBack(database, name, (context, key, old, elements) -> {
+    private PutBack putBack(Redelivery redelivery, String name, boolean atLeft) {
+        return new PutBack(database, redelivery, name, (context, key, old, elements) -> {
             ListValue list = old == null ? database.newList() : database.list(old);
             elements.forEach(element -> list.push(element, atLeft));
             lists.store(context, key, old, list);

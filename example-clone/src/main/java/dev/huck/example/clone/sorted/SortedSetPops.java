@@ -6,6 +6,7 @@ import dev.huck.example.clone.common.Arguments;
 import dev.huck.example.clone.common.MultiPop;
 import dev.huck.example.clone.common.MultiPops;
 import dev.huck.example.clone.common.PutBack;
+import dev.huck.example.clone.common.Redelivery;
 import dev.huck.example.clone.common.Waiting;
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Queues;
@@ -34,11 +35,11 @@ public final class SortedSetPops {
     private final Waiting waiting;
     private final PutBack back;
 
-    public SortedSetPops(Database database, SortedSets sets, Queues queues) {
+    public SortedSetPops(Database database, SortedSets sets, Queues queues, Redelivery redelivery) {
         this.database = database;
         this.sets = sets;
         waiting = new Waiting(database, queues);
-        back = new PutBack(database, "zadd-back", this::putBack);
+        back = new PutBack(database, redelivery, "zadd-back", this::putBack);
     }
 
     public void declare(CommandTable.Builder table) {

@@ -45,6 +45,7 @@ public final class CommandContext implements WriteContext {
     private ByteBuffer note = WaitingCommand.NO_NOTE;
 
     private @Nullable Supplier<List<Command>> putBack;
+    private @Nullable Command receipt;
 
     private final ArrayDeque<Signal> signals = new ArrayDeque<>();
     private final ArrayDeque<Message> messages = new ArrayDeque<>();
@@ -117,6 +118,7 @@ public final class CommandContext implements WriteContext {
         mayWait = false;
         topics = List.of();
         putBack = null;
+        receipt = null;
     }
 
     /** The machine has declared that this command may wait. */
@@ -128,6 +130,7 @@ public final class CommandContext implements WriteContext {
     void failed() {
         topics = List.of();
         putBack = null;
+        receipt = null;
     }
 
     /** What a command has signalled or published does not count if it has to wait: it has done nothing yet. */
@@ -162,6 +165,12 @@ public final class CommandContext implements WriteContext {
     @Nullable
     Supplier<List<Command>> putBack() {
         return putBack;
+    }
+
+    /** What says that the reply of the command that ran last was passed on; null if nothing has to. */
+    @Nullable
+    Command receipt() {
+        return receipt;
     }
 
     /** Whether something is left to do after the command. */
@@ -227,6 +236,14 @@ public final class CommandContext implements WriteContext {
         if (mayWait) {
             putBack = writes;
         }
+    }
+
+    @Override
+    public boolean ifDelivered(Command write) {
+        if (mayWait) {
+            receipt = write;
+        }
+        return mayWait;
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.huck.raft.core.env.Stage;
 import dev.huck.raft.core.host.Metrics;
 import dev.huck.raft.core.host.SlowLog;
 import dev.huck.raft.core.machine.MachineState;
+import dev.huck.raft.core.machine.Receipts;
 import dev.huck.raft.core.reply.HeldReplies;
 import dev.huck.raft.core.reply.RecordedReply;
 import dev.huck.raft.core.reply.ReplyBytes;
@@ -60,6 +61,7 @@ public final class Answers {
     private final Reads reads;
     private final CommandTimes times;
     private final WaitingWrites waiting;
+    private final Receipts receipts;
     private final HeldReplies<Operation> own = new HeldReplies<>(Operation::isDecided);
 
     private final List<ReplyQueue> touched = new ArrayList<>();
@@ -82,6 +84,7 @@ public final class Answers {
      * @param environment for the clock
      * @param timers the machine stage
      * @param timekeeper lets time go on
+     * @param receipts are told which replies were passed on
      * @param options how long reads wait
      * @param store this node's store id
      */
@@ -94,11 +97,13 @@ public final class Answers {
             Environment environment,
             Stage timers,
             Timekeeper timekeeper,
+            Receipts receipts,
             Options options,
             long store) {
         this.state = state;
         this.replicator = replicator;
         this.metrics = metrics;
+        this.receipts = receipts;
         this.times = new CommandTimes(metrics, slowLog, state, environment);
         this.stage = stage;
         this.timers = timers;
@@ -190,6 +195,8 @@ public final class Answers {
             }
             if (operation.holdsBack && (replies.isClosed() || isInPlaceOfAReply(reply))) {
                 waiting.orphan(operation);
+            } else if (operation.holdsBack) {
+                operation.receipt = receipts.relayed(operation.waiting, operation.origin);
             }
             waiting.endsAtLeader(operation);
             dispatcher.ended(operation);
@@ -429,7 +436,9 @@ public final class Answers {
                 if (recorded != null) {
                     replies.guard().mustBeWhole(head.holdsBack);
                     replies.guard().run(sink, reply -> recorded.replay(replies.guard()), "a command");
-                    if (!replies.guard().wasDelivered()) {
+                    if (replies.guard().wasDelivered()) {
+                        receipts.delivered(head.receipt);
+                    } else {
                         waiting.orphan(head);
                     }
                 }

@@ -29,6 +29,7 @@ import dev.huck.raft.core.machine.Permissions;
 import dev.huck.raft.core.machine.Proposals;
 import dev.huck.raft.core.machine.PutBacks;
 import dev.huck.raft.core.machine.Rebuild;
+import dev.huck.raft.core.machine.Receipts;
 import dev.huck.raft.core.machine.ReplicatedPass;
 import dev.huck.raft.core.machine.SnapshotTaker;
 import dev.huck.raft.core.machine.Subscriptions;
@@ -136,6 +137,7 @@ public final class MachineRunner implements ReplicatedMachine {
                 options.forward(),
                 () -> LocalClient.ofEngine(shared, this));
         state.proposeTo(new Proposals(stage, state, () -> LocalClient.ofEngine(shared, this))::add);
+        Receipts receipts = new Receipts(stage, () -> LocalClient.ofEngine(shared, this));
         this.answers = new Answers(
                 state,
                 replicator,
@@ -145,12 +147,13 @@ public final class MachineRunner implements ReplicatedMachine {
                 env,
                 stage,
                 timekeeper,
+                receipts,
                 options,
                 mail.self());
         this.dispatcher = answers.dispatcher();
         this.preparations = new Preparations(env, shared, this);
         this.putBacks = new PutBacks(stage, () -> LocalClient.ofEngine(shared, this));
-        Writes writes = new Writes(commands, answers, putBacks);
+        Writes writes = new Writes(commands, answers, putBacks, receipts);
         Wakeups wakeups = new Wakeups(state, writes, answers.waiting(), subscriptions);
         this.rebuild = new Rebuild(stage, inbox::post, state, pass, replicator, this::changed, this::replaced);
         this.entries = new EntryRunner(

@@ -10,6 +10,7 @@ import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.contract.Request;
 import dev.huck.raft.core.entry.Origin;
+import dev.huck.raft.core.machine.Receipts;
 import dev.huck.raft.core.machine.RecordingApplier;
 import dev.huck.raft.core.reply.Faults;
 import dev.huck.raft.core.reply.RecordedReply;
@@ -181,6 +182,9 @@ public final class Operation implements Request {
 
     /** Machine stage: whether it is known that the machine's reply does not reach the client. */
     boolean isOrphan;
+
+    /** Machine stage: to be told when the machine's reply is passed on. */
+    Receipts.@Nullable Receipt receipt;
 
     /** Machine stage: the place in the log of a write that waits for others; null for any other. */
     @Nullable

@@ -6,6 +6,7 @@ import dev.huck.raft.core.machine.CommandContext;
 import dev.huck.raft.core.machine.CommandRunner;
 import dev.huck.raft.core.machine.MachineFault;
 import dev.huck.raft.core.machine.PutBacks;
+import dev.huck.raft.core.machine.Receipts;
 import dev.huck.raft.core.reply.RecordedReply;
 import dev.huck.raft.core.service.Operation.Kind;
 import dev.huck.raft.core.service.Operation.State;
@@ -25,9 +26,11 @@ final class Writes {
     private final WaitingWrites waiting;
     private final CommandTimes times;
     private final PutBacks putBacks;
+    private final Receipts receipts;
 
-    Writes(CommandRunner commands, Answers answers, PutBacks putBacks) {
+    Writes(CommandRunner commands, Answers answers, PutBacks putBacks, Receipts receipts) {
         this.putBacks = putBacks;
+        this.receipts = receipts;
         this.commands = commands;
         this.answers = answers;
         this.reads = answers.reads();
@@ -75,6 +78,7 @@ final class Writes {
     /** Runs a committed command that is not answered here. */
     void run(CommandReader call, CommandContext context) throws MachineFault {
         boolean ended = commands.run(call, context, null, commands.nowhere(), null);
+        receipts.ran(call.origin(), ended, context);
         if (waiting.orphans().remove(call.origin())) {
             orphanRan(new CommandId(context.index(), context.ordinal()), ended, context);
         }
@@ -101,6 +105,10 @@ final class Writes {
         if (write.holdsBack && (!isDelivered || write.state == State.FAILED)) {
             write.isOrphan = true;
             putBacks.add(context);
+        } else if (write.holdsBack && atHead) {
+            receipts.delivered(receipts.of(context));
+        } else if (write.holdsBack) {
+            write.receipt = receipts.of(context);
         }
     }
 
@@ -120,6 +128,9 @@ final class Writes {
         }
         if (write == null) {
             boolean ended = commands.runAgain(command, context, mayWait, commands.nowhere(), null);
+            if (ended) {
+                receipts.ended(command.id(), context);
+            }
             if (waiting.orphans().remove(command.id())) {
                 orphanRan(command.id(), ended, context);
             }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.Consistency;
 import dev.huck.raft.core.replica.Requests;
 import dev.huck.raft.core.reply.ReplyBytes;
 import dev.huck.raft.core.reply.ReplyGuard;
@@ -17,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is taken for a client that does not get it. */
-class PutBackTest extends WithQueue {
+class PutBackTest extends WithPops {
     @Test
     void pushThatIsInTheLogBeforeTheNewsThatTheClientHasLeftIsNotLost() {
         Guest gone = shell.connect().send("pop 0");
@@ -186,13 +185,6 @@ class PutBackTest extends WithQueue {
         assertLeft("[]");
     }
 
-    private void relay(Operation forwarded, Consumer<ReplyBytes> answer) {
-        ReplyBytes reply = new ReplyBytes();
-        answer.accept(reply);
-        shell.machines.relayed(forwarded, 0, reply.take().get(0));
-        shell.stage.run();
-    }
-
     /** Only the client's node knows what the client has got. */
     @Test
     void nothingIsPutBackForTheClientOfAnotherNode() {
@@ -294,25 +286,5 @@ class PutBackTest extends WithQueue {
         shell.commitAll();
         settle();
         return shell.loop.take();
-    }
-
-    private void fail(Operation write, String error) {
-        shell.machines.fail(List.of(write), error);
-        settle();
-        settle();
-    }
-
-    private void settle() {
-        shell.stage.run();
-        shell.stage.pass(200_000_000);
-    }
-
-    private void assertLeft(String elements) {
-        Guest other = shell.connect();
-        for (int quiet = 0; quiet < 3; quiet = shell.loop.submitted.isEmpty() ? quiet + 1 : 0) {
-            received(other);
-            settle();
-        }
-        assertEquals("$" + elements, other.read(Consistency.LOW, "all").received());
     }
 }

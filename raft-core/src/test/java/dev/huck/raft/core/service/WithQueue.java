@@ -55,6 +55,9 @@ abstract class WithQueue {
                                 String taken = elements.remove();
                                 reply.text(taken);
                                 context.ifUndelivered(() -> List.of(Command.of("unpop", taken)));
+                                if (taken.equals("registered")) {
+                                    context.ifDelivered(Command.of("push", "receipt"));
+                                }
                             } else if (!context.await(Duration.ofNanos(command.integer(0)), PUSHED)) {
                                 reply.nil();
                             }

@@ -1,0 +1,124 @@
+package dev.huck.example.clone;
+
+import static dev.huck.example.clone.ClusterProcesses.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Workers at three nodes with {@code redeliver-after}. */
+@Timeout(180)
+@Tag("long")
+class RedeliveryIT {
+    private static final int JOBS = 20_000;
+    private static final int WORKERS = 8;
+
+    @TempDir
+    Path folder;
+
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final Queue<Object> received = new ConcurrentLinkedQueue<>();
+
+    @AfterEach
+    void stop() {
+        threads.shutdownNow();
+    }
+
+    @Test
+    void noJobIsLostWithTheLeaderToWhichWorkersAreConnected() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.steady(folder)) {
+            NodeProcess leader = cluster.grow(3).awaitLeader();
+            NodeProcess follower = cluster.others(leader).get(0);
+            await(
+                    "the setting",
+                    () -> "OK".equals(leader.ask("CONFIG", "SET", "redeliver-after", 10_000)) ? true : null);
+            List<Object> push = new ArrayList<>(List.of("RPUSH", "jobs"));
+            for (int job = 0; job < JOBS; job++) {
+                push.add(job);
+            }
+            assertEquals((long) JOBS, leader.ask(push.toArray()));
+
+            List<Future<?>> workers = new ArrayList<>();
+            for (int i = 0; i < WORKERS; i++) {
+                workers.add(threads.submit(() -> work(leader)));
+            }
+            await("the first jobs", () -> received.size() > 500 ? true : null);
+            leader.kill();
+            for (Future<?> worker : workers) {
+                worker.get();
+            }
+            assertTrue(received.size() < JOBS, "the leader was killed too late");
+
+            cluster.awaitLeader(cluster.alive());
+            await("the rest", () -> takeAll(follower));
+            Set<Object> distinct = new HashSet<>(received);
+            System.out.printf("%d of %d jobs were given out twice%n", received.size() - distinct.size(), JOBS);
+            assertEquals(JOBS, distinct.size());
+        }
+    }
+
+    /** Until its node dies. */
+    private void work(NodeProcess node) {
+        try (Wire wire = new Wire(node.port())) {
+            while (wire.call("BLPOP", "jobs", 0) instanceof List<?> popped) {
+                received.add(popped.get(1));
+            }
+        } catch (IOException e) {
+            // It has died.
+        }
+    }
+
+    /** Returns null while something may still come back. */
+    private Boolean takeAll(NodeProcess node) throws IOException {
+        if (node.insist("LPOP", "jobs", JOBS) instanceof List<?> popped) {
+            received.addAll(popped);
+        }
+        boolean isAllBack = node.info("stats").get("unconfirmed_pops").equals("0");
+        return (isAllBack && node.insist("LLEN", "jobs").equals(0L)) ? true : null;
+    }
+
+    @Test
+    void nodesConfirmWhatTheirClientsGot() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.steady(folder)) {
+            NodeProcess leader = cluster.grow(3).awaitLeader();
+            await(
+                    "the setting",
+                    () -> "OK".equals(leader.ask("CONFIG", "SET", "redeliver-after", 3_600_000)) ? true : null);
+            for (NodeProcess node : cluster.nodes()) {
+                try (Wire wire = new Wire(node.port())) {
+                    for (int i = 0; i < 100; i++) {
+                        List<Object> replies = wire.pipeline(List.of(
+                                new Object[] {"RPUSH", "jobs", i},
+                                new Object[] {"BLPOP", "jobs", 0},
+                                new Object[] {"RPUSH", "jobs", i},
+                                new Object[] {"LMPOP", 1, "jobs", "LEFT"},
+                                new Object[] {"MULTI"},
+                                new Object[] {"RPUSH", "jobs", i},
+                                new Object[] {"BLPOP", "jobs", 0},
+                                new Object[] {"EXEC"}));
+                        assertEquals(List.of("jobs", Integer.toString(i)), replies.get(1));
+                    }
+                }
+            }
+            await(
+                    "all receipts",
+                    () -> leader.info("stats").get("unconfirmed_pops").equals("0") ? true : null);
+            assertEquals(0L, leader.ask("LLEN", "jobs"));
+        }
+    }
+}

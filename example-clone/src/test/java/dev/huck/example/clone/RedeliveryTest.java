@@ -1,0 +1,134 @@
+package dev.huck.example.clone;
+
+import static dev.huck.example.clone.Results.array;
+import static dev.huck.example.clone.Results.bulk;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.raft.api.Result;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Pops with {@code redeliver-after}. */
+class RedeliveryTest {
+    private DirectNode node = new DirectNode(new CloneMachine());
+    private List<Result> before = List.of();
+
+    @BeforeEach
+    void fill() {
+        node.line("config-set redeliver-after 5000");
+        node.line("SELECT 3");
+        node.line("RPUSH list a b c");
+        node.line("ZADD set 1 a 2 b 3 c");
+        node.line("PEXPIRE list 100000");
+        before = contents();
+    }
+
+    private List<Result> contents() {
+        return List.of(
+                node.line("LRANGE list 0 -1"), node.line("PEXPIRETIME list"), node.line("ZRANGE set 0 -1 WITHSCORES"));
+    }
+
+    private void pass(long millis) {
+        node.pass(millis);
+        node.tick();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "BLPOP list 0",
+                "BRPOP list 0",
+                "BLMPOP 0 1 list RIGHT COUNT 9",
+                "BZPOPMIN set 0",
+                "BZMPOP 0 1 set MAX COUNT 2"
+            })
+    void whatIsNotConfirmedComesBackWhenItsTimeIsOver(String pop) {
+        node.line(pop);
+        pass(4999);
+        assertNotEquals(before, contents());
+        pass(2);
+        assertEquals(before, contents());
+    }
+
+    @Test
+    void elementsKeepTheirOrder() {
+        node.line("BLPOP list 0");
+        node.line("BLPOP list 0");
+        pass(5001);
+        assertEquals(before, contents());
+    }
+
+    @Test
+    void whatIsConfirmedStaysTaken() {
+        node.line("BLPOP list 0");
+        node.line("BLPOP list 0");
+        node.confirm();
+        node.confirm();
+        pass(5001);
+        assertEquals(array(bulk("a"), bulk("c")), node.line("LRANGE list 0 -1"));
+    }
+
+    @Test
+    void whatDidNotReachItsClientComesBackAtOnceAndOnlyOnce() {
+        node.line("BLPOP list 0");
+        node.putBack();
+        assertEquals(before, contents());
+        pass(5001);
+        assertEquals(before, contents());
+    }
+
+    @Test
+    void whatHasComeBackIsNotPutBackByItsNodeToo() {
+        node.line("BLPOP list 0");
+        pass(5001);
+        node.putBack();
+        assertEquals(before, contents());
+    }
+
+    @Test
+    void nothingComesBackWithoutTheSetting() {
+        node.line("config-set redeliver-after 0");
+        node.line("BLPOP list 0");
+        pass(5001);
+        assertEquals(new Result.Int(2), node.line("LLEN list"));
+    }
+
+    @Test
+    void valueOfAnotherTypeStaysAndHoldsUpNoOther() {
+        node.line("BZPOPMIN set 0");
+        node.line("BLPOP list 0");
+        node.line("SET list text");
+        pass(5001);
+        assertEquals(bulk("text"), node.line("GET list"));
+        assertEquals(new Result.Int(3), node.line("ZCARD set"));
+    }
+
+    @Test
+    void snapshotHasWhatIsNotConfirmed() throws IOException {
+        node.line("BLMPOP 0 1 list LEFT COUNT 9");
+        node.line("BZPOPMIN set 0");
+        node.line("config-set redeliver-after 0");
+        byte[] snapshot = node.snapshot();
+        long clock = node.clock();
+        node = DirectNode.restored(snapshot);
+        assertArrayEquals(snapshot, node.snapshot());
+        node.clock(clock);
+        node.line("SELECT 3");
+        pass(5001);
+        assertEquals(before, contents());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"10", "-1", "5s", "86400001"})
+    void wrongTimeIsRefused(String value) {
+        String error = node.line("config-set redeliver-after " + value).toString();
+        assertTrue(error.contains("between 1000 and 86400000 milliseconds"), error);
+    }
+}

@@ -1,0 +1,165 @@
+package dev.huck.raft.core.machine;
+
+import dev.huck.raft.api.Answer.Outcome;
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.core.entry.Origin;
+import dev.huck.raft.core.env.Stage;
+import dev.huck.raft.core.session.CommandId;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the writes that tell a machine that a client {@linkplain WriteContext#ifDelivered was given its reply}. Each needs two things,
+ * in either order: this node has run the command, and it has passed on its own reply or the leader's. Machine stage only.
+ */
+public final class Receipts {
+    private static final Logger LOG = LoggerFactory.getLogger(Receipts.class);
+    /** A write waits for one or two of these, so that the transport has sent the reply, and so that many share an entry. */
+    private static final long ROUND_NANOS = 50_000_000L;
+    /** For a minute at least. */
+    private static final int ATTEMPTS = 600;
+    /** A command that the leader has refused never runs here, so the oldest are forgotten. */
+    private static final int MOST_RELAYED = 1 << 15;
+
+    private final Stage stage;
+    private final Supplier<Client> clients;
+    /** Of commands that the leader has answered before they ran here: by their place in the log if they wait, else by origin. */
+    private final Map<Object, Receipt> relayed = new LinkedHashMap<>();
+
+    private List<Receipt> fresh = new ArrayList<>();
+    private List<Receipt> due = new ArrayList<>();
+    private boolean isScheduled;
+
+    /** What is known of one command. */
+    public static final class Receipt {
+        private @Nullable Command write;
+        private boolean isDelivered;
+        private int failures;
+    }
+
+    /**
+     * Creates the object.
+     *
+     * @param stage the machine stage
+     * @param clients opens a client with all rights
+     */
+    public Receipts(Stage stage, Supplier<Client> clients) {
+        this.stage = stage;
+        this.clients = clients;
+    }
+
+    /** Returns the receipt for the command that ran last, which this node answers; null if it wants none. */
+    public @Nullable Receipt of(CommandContext context) {
+        if (context.receipt() == null) {
+            return null;
+        }
+        Receipt receipt = new Receipt();
+        receipt.write = context.receipt();
+        return receipt;
+    }
+
+    /** Returns the receipt for a command that the leader has answered, and that this node has yet to run. */
+    public @Nullable Receipt relayed(@Nullable CommandId waiting, @Nullable Origin sent) {
+        Object command = waiting == null ? sent : waiting;
+        if (command == null) {
+            return null;
+        }
+        Receipt receipt = new Receipt();
+        relayed.put(command, receipt);
+        if (relayed.size() > MOST_RELAYED) {
+            relayed.remove(relayed.keySet().iterator().next());
+        }
+        return receipt;
+    }
+
+    /** A command has run for the first time, and was not answered from that. */
+    public void ran(@Nullable Origin sent, boolean ended, CommandContext context) {
+        Receipt receipt = sent == null ? null : relayed.remove(sent);
+        if (receipt != null && ended) {
+            ended(receipt, context);
+        } else if (receipt != null) {
+            relayed.put(new CommandId(context.index(), context.ordinal()), receipt);
+        }
+    }
+
+    /** A command that has waited has ended, and was not answered from that. */
+    public void ended(CommandId waiting, CommandContext context) {
+        Receipt receipt = relayed.remove(waiting);
+        if (receipt != null) {
+            ended(receipt, context);
+        }
+    }
+
+    private void ended(Receipt receipt, CommandContext context) {
+        receipt.write = context.receipt();
+        sendIfComplete(receipt);
+    }
+
+    /** A command's reply has been written to its connection. */
+    public void delivered(@Nullable Receipt receipt) {
+        if (receipt != null) {
+            receipt.isDelivered = true;
+            sendIfComplete(receipt);
+        }
+    }
+
+    private void sendIfComplete(Receipt receipt) {
+        if (receipt.isDelivered && receipt.write != null) {
+            fresh.add(receipt);
+            schedule();
+        }
+    }
+
+    private void schedule() {
+        if (!isScheduled) {
+            isScheduled = true;
+            stage.schedule(ROUND_NANOS, this::round);
+        }
+    }
+
+    private void round() {
+        List<Receipt> now = due;
+        due = fresh;
+        fresh = new ArrayList<>();
+        isScheduled = false;
+        if (!due.isEmpty()) {
+            schedule();
+        }
+        if (!now.isEmpty()) {
+            Client client = clients.get();
+            var unused = CompletableFuture.allOf(
+                            now.stream().map(each -> send(client, each)).toArray(CompletableFuture[]::new))
+                    .thenRun(client::close);
+        }
+    }
+
+    private CompletableFuture<Void> send(Client client, Receipt receipt) {
+        Command write = Objects.requireNonNull(receipt.write);
+        return client.ask(write)
+                .thenAccept(answer -> {
+                    if (answer.outcome() != Outcome.ANSWERED) {
+                        stage.schedule(
+                                0, () -> failed(receipt, write, answer.result().toString()));
+                    }
+                })
+                .toCompletableFuture();
+    }
+
+    private void failed(Receipt receipt, Command write, String why) {
+        if (++receipt.failures < ATTEMPTS) {
+            sendIfComplete(receipt);
+        } else {
+            LOG.warn("what a client was given may be given out again, as {} has failed: {}", write.name(), why);
+        }
+    }
+}
