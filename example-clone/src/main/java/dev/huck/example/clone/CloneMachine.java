@@ -151,7 +151,7 @@ public final class CloneMachine implements Machine {
         return transactions.takes(caller, command);
     }
 
-    /** Takes constant time: parts of the data are copied only when they are changed while the snapshot is written. */
+    /** Copies no keys or values now, only those that are changed while the snapshot is written. */
     @Override
     public Snapshot snapshot() {
         Database.Image image = database.capture();
@@ -245,7 +245,7 @@ public final class CloneMachine implements Machine {
         new Bits(database).declare(table);
         new BitFields(database).declare(table);
         new HyperLogLogs(database).declare(table);
-        new Keyspace(database).declare(table);
+        new Keyspace(database, redelivery).declare(table);
         new Expiry(database).declare(table);
         new Scan(database).declare(table);
         new Copies(database, queues).declare(table);

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -92,6 +95,23 @@ class RedeliveryIT {
         return (isAllBack && node.insist("LLEN", "jobs").equals(0L)) ? true : null;
     }
 
+    /** The reply is far longer than the sockets' buffers. */
+    @Test
+    void replyThatIsStillInTheNodeIsNotConfirmed() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.steady(folder)) {
+            NodeProcess node = cluster.grow(1).awaitLeader();
+            await("the setting", () -> "OK".equals(node.ask("CONFIG", "SET", "redeliver-after", 1000)) ? true : null);
+            assertEquals(1L, node.ask("RPUSH", "jobs", "x".repeat(20 << 20)));
+            try (Socket stuck = new Socket()) {
+                stuck.setReceiveBufferSize(4096);
+                stuck.connect(new InetSocketAddress(node.host(), node.port()));
+                stuck.getOutputStream().write("BLPOP jobs 0\r\n".getBytes(StandardCharsets.US_ASCII));
+                assertEquals('*', stuck.getInputStream().read());
+                await("the element", () -> node.ask("LLEN", "jobs").equals(1L) ? true : null);
+            }
+        }
+    }
+
     @Test
     void nodesConfirmWhatTheirClientsGot() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.steady(folder)) {
@@ -114,6 +134,10 @@ class RedeliveryIT {
                         assertEquals(List.of("jobs", Integer.toString(i)), replies.get(1));
                     }
                 }
+            }
+            for (int i = 0; i < 100; i++) { // Clients that close as soon as they have the reply.
+                leader.ask("RPUSH", "jobs", i);
+                cluster.nodes().get(i % 3).ask("BLPOP", "jobs", 0);
             }
             await(
                     "all receipts",

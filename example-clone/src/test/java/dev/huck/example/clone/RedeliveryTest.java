@@ -101,6 +101,39 @@ class RedeliveryTest {
     }
 
     @Test
+    void anotherTimeAppliesToEarlierPopsToo() {
+        node.line("BLPOP list 0");
+        node.line("config-set redeliver-after 1000");
+        pass(1001);
+        assertEquals(before, contents());
+    }
+
+    @Test
+    void earlierPopsAreForgottenWhenItIsTurnedOff() {
+        node.line("BLPOP list 0");
+        node.line("config-set redeliver-after 0");
+        pass(5001);
+        assertEquals(new Result.Int(2), node.line("LLEN list"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"FLUSHDB", "FLUSHALL"})
+    void nothingComesBackIntoADatabaseThatWasEmptied(String flush) {
+        node.line("BLPOP list 0");
+        node.line(flush);
+        pass(5001);
+        assertEquals(new Result.Int(0), node.line("DBSIZE"));
+    }
+
+    @Test
+    void emptyingAnotherDatabaseChangesNothing() {
+        node.line("BLPOP list 0");
+        node.connect().line("FLUSHDB");
+        pass(5001);
+        assertEquals(before, contents());
+    }
+
+    @Test
     void valueOfAnotherTypeStaysAndHoldsUpNoOther() {
         node.line("BZPOPMIN set 0");
         node.line("BLPOP list 0");
@@ -114,7 +147,6 @@ class RedeliveryTest {
     void snapshotHasWhatIsNotConfirmed() throws IOException {
         node.line("BLMPOP 0 1 list LEFT COUNT 9");
         node.line("BZPOPMIN set 0");
-        node.line("config-set redeliver-after 0");
         byte[] snapshot = node.snapshot();
         long clock = node.clock();
         node = DirectNode.restored(snapshot);

@@ -114,7 +114,7 @@ public interface WriteContext extends ReadContext {
     /**
      * Asks for a receipt: the client's node sends this write once it has passed the reply on. A node that dies puts nothing
      * {@linkplain #ifUndelivered back}. So a machine that must not lose what it gives out keeps it, and offers it again if no
-     * receipt comes in time. The client may have got it all the same.
+     * receipt comes in time. The client may have received it anyway.
      *
      * @param write a command of the machine, which runs with all rights. It is repeated for a minute if it fails, so it may run twice
      * @return the same on every node: false if no receipt will come, which is so where the command could not {@linkplain #await wait}

@@ -33,7 +33,7 @@ public final class Redelivery {
 
     private CommandTable commands = CommandTable.builder().build();
 
-    private record Pop(long nanos, long due, List<Command> putBacks) {}
+    private record Pop(long nanos, int database, List<Command> putBacks) {}
 
     public Redelivery(Database database) {
         this.database = database;
@@ -69,14 +69,22 @@ public final class Redelivery {
 
     /** The command that runs has taken what these commands put back. */
     void taken(WriteContext context, Supplier<List<Command>> putBacks) {
-        long patience = TimeUnit.MILLISECONDS.toNanos(database.settings().redeliverAfter());
         long nanos = context.nanos();
-        if (patience > 0 && context.ifDelivered(Command.of(DELIVERED, nanos))) {
-            unconfirmed.put(nanos, new Pop(nanos, nanos + patience, putBacks.get()));
+        if (patience() > 0 && context.ifDelivered(Command.of(DELIVERED, nanos))) {
+            unconfirmed.put(nanos, new Pop(nanos, database.selected(), putBacks.get()));
             context.ifUndelivered(() -> List.of(Command.of(UNDELIVERED, nanos)));
         } else {
             context.ifUndelivered(putBacks);
         }
+    }
+
+    private long patience() {
+        return TimeUnit.MILLISECONDS.toNanos(database.settings().redeliverAfter());
+    }
+
+    /** A database has been emptied, so nothing may come back into it. */
+    public void flushed(int number) {
+        unconfirmed.values().removeIf(pop -> pop.database == number);
     }
 
     /** How many pops are not confirmed yet. */
@@ -86,11 +94,14 @@ public final class Redelivery {
 
     /** When {@link #tick} has something to do, in nanoseconds. */
     public long nextTick() {
-        return unconfirmed.isEmpty() ? Long.MAX_VALUE : unconfirmed.firstEntry().getValue().due;
+        return unconfirmed.isEmpty() ? Long.MAX_VALUE : unconfirmed.firstKey() + patience();
     }
 
     /** Puts back what is overdue: the newest first, which restores the order of a list. */
     public void tick(WriteContext context) throws IOException {
+        if (patience() == 0) {
+            unconfirmed.clear(); // The setting has been turned off.
+        }
         Deque<Pop> overdue = new ArrayDeque<>();
         while (nextTick() <= context.nanos()) {
             overdue.push(unconfirmed.pollFirstEntry().getValue());
@@ -130,7 +141,7 @@ public final class Redelivery {
             out.writeInt(pops.size());
             for (Pop pop : pops) {
                 out.writeLong(pop.nanos);
-                out.writeLong(pop.due);
+                out.writeByte(pop.database);
                 out.writeInt(pop.putBacks.size());
                 for (Command command : pop.putBacks) {
                     ByteBuffer bytes = ByteBuffer.allocate(command.encodedLength());
@@ -154,7 +165,7 @@ public final class Redelivery {
             return;
         }
         for (int i = 0; i < count; i++) {
-            Pop pop = new Pop(in.readLong(), in.readLong(), readCommands(in));
+            Pop pop = new Pop(in.readLong(), in.readUnsignedByte(), readCommands(in));
             unconfirmed.put(pop.nanos, pop);
         }
     }

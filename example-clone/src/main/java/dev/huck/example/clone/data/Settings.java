@@ -40,7 +40,7 @@ public record Settings(
     public static final Settings DEFAULT = new Settings("", 0, Policy.NOEVICTION, 10, 100, 0, 0);
 
     private static final int MOST_SAMPLES = 64;
-    /** A shorter time would be over before a node that is well has confirmed a pop, and was probably meant in seconds. */
+    /** A shorter time would be over before a healthy node has confirmed a pop, and was probably meant in seconds. */
     private static final long SOONEST_REDELIVERY = 1000;
 
     private static final long LATEST_REDELIVERY = 86_400_000;

@@ -4,6 +4,7 @@ import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
 import dev.huck.example.clone.common.KeyPattern;
+import dev.huck.example.clone.common.Redelivery;
 import dev.huck.example.clone.common.Replies;
 import dev.huck.example.clone.data.Database;
 import dev.huck.example.clone.data.Room;
@@ -21,8 +22,10 @@ import java.util.List;
 /** Commands for keys of any type. */
 public final class Keyspace {
     private final Database database;
+    private final Redelivery redelivery;
 
-    public Keyspace(Database database) {
+    public Keyspace(Database database, Redelivery redelivery) {
+        this.redelivery = redelivery;
         this.database = database;
     }
 
@@ -109,14 +112,19 @@ public final class Keyspace {
         found.forEach(reply::bulk);
     }
 
+    private void clear(WriteContext context, int number) {
+        database.clear(context, number);
+        redelivery.flushed(number);
+    }
+
     private void flush(WriteContext context, Command command, Reply reply) {
-        database.clear(context, database.selected());
+        clear(context, database.selected());
         reply.ok();
     }
 
     private void flushAll(WriteContext context, Command command, Reply reply) {
         for (int number = 0; number < Database.COUNT; number++) {
-            database.clear(context, number);
+            clear(context, number);
         }
         reply.ok();
     }

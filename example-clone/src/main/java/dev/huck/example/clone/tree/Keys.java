@@ -6,9 +6,8 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The sorted keys of a tree node, compared as unsigned bytes. They are changed in place unless they are {@link #lent}: a copy for
- * each change would live long enough to be taken for old, and only a collection of the whole heap frees those. Of methods that
- * return keys, use only the result afterwards.
+ * The sorted keys of a tree node, compared as unsigned bytes. {@link #with} and {@link #without} change this object unless it is
+ * {@link #lent}, so use only their result afterwards.
  *
  * <p>For each key there is a head: the eight bytes after the prefix that all keys share. The heads are in one array,
  * and most searches read nothing else, because fetching keys from memory costs more than comparing them.

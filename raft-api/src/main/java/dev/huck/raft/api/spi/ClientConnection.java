@@ -56,6 +56,16 @@ public interface ClientConnection {
     void flush();
 
     /**
+     * Runs a task once everything that was flushed has left the process, and never if some of it is dropped. Called by the thread
+     * that has flushed. By default the task runs at once.
+     *
+     * @param task short; may be run by any thread
+     */
+    default void whenSent(Runnable task) {
+        task.run();
+    }
+
+    /**
      * Whether the client reads its replies fast enough. While it does not, the engine answers no more of its commands than it
      * has to, and goes on after {@link Session#writable}. Called by the thread that writes replies.
      *

@@ -24,10 +24,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class Receipts {
     private static final Logger LOG = LoggerFactory.getLogger(Receipts.class);
-    /** A write waits for one or two of these, so that the transport has sent the reply, and so that many share an entry. */
-    private static final long ROUND_NANOS = 50_000_000L;
+    /** Writes are gathered for this long, so that they share an entry. */
+    private static final long GATHER_NANOS = 10_000_000L;
+
+    private static final long RETRY_NANOS = 200_000_000L;
     /** For a minute at least. */
-    private static final int ATTEMPTS = 600;
+    private static final int ATTEMPTS = 300;
     /** A command that the leader has refused never runs here, so the oldest are forgotten. */
     private static final int MOST_RELAYED = 1 << 15;
 
@@ -36,9 +38,7 @@ public final class Receipts {
     /** Of commands that the leader has answered before they ran here: by their place in the log if they wait, else by origin. */
     private final Map<Object, Receipt> relayed = new LinkedHashMap<>();
 
-    private List<Receipt> fresh = new ArrayList<>();
-    private List<Receipt> due = new ArrayList<>();
-    private boolean isScheduled;
+    private List<Receipt> gathered = new ArrayList<>();
 
     /** What is known of one command. */
     public static final class Receipt {
@@ -105,42 +105,28 @@ public final class Receipts {
         sendIfComplete(receipt);
     }
 
-    /** A command's reply has been written to its connection. */
-    public void delivered(@Nullable Receipt receipt) {
-        if (receipt != null) {
-            receipt.isDelivered = true;
-            sendIfComplete(receipt);
-        }
+    /** A command's reply has left the process. */
+    public void delivered(Receipt receipt) {
+        receipt.isDelivered = true;
+        sendIfComplete(receipt);
     }
 
     private void sendIfComplete(Receipt receipt) {
         if (receipt.isDelivered && receipt.write != null) {
-            fresh.add(receipt);
-            schedule();
+            if (gathered.isEmpty()) {
+                stage.schedule(GATHER_NANOS, this::sendGathered);
+            }
+            gathered.add(receipt);
         }
     }
 
-    private void schedule() {
-        if (!isScheduled) {
-            isScheduled = true;
-            stage.schedule(ROUND_NANOS, this::round);
-        }
-    }
-
-    private void round() {
-        List<Receipt> now = due;
-        due = fresh;
-        fresh = new ArrayList<>();
-        isScheduled = false;
-        if (!due.isEmpty()) {
-            schedule();
-        }
-        if (!now.isEmpty()) {
-            Client client = clients.get();
-            var unused = CompletableFuture.allOf(
-                            now.stream().map(each -> send(client, each)).toArray(CompletableFuture[]::new))
-                    .thenRun(client::close);
-        }
+    private void sendGathered() {
+        List<Receipt> all = gathered;
+        gathered = new ArrayList<>();
+        Client client = clients.get();
+        CompletableFuture<?>[] answers =
+                all.stream().map(each -> send(client, each)).toArray(CompletableFuture[]::new);
+        var unused = CompletableFuture.allOf(answers).thenRun(client::close);
     }
 
     private CompletableFuture<Void> send(Client client, Receipt receipt) {
@@ -149,7 +135,8 @@ public final class Receipts {
                 .thenAccept(answer -> {
                     if (answer.outcome() != Outcome.ANSWERED) {
                         stage.schedule(
-                                0, () -> failed(receipt, write, answer.result().toString()));
+                                RETRY_NANOS,
+                                () -> failed(receipt, write, answer.result().toString()));
                     }
                 })
                 .toCompletableFuture();

@@ -436,11 +436,10 @@ public final class Answers {
                 if (recorded != null) {
                     replies.guard().mustBeWhole(head.holdsBack);
                     replies.guard().run(sink, reply -> recorded.replay(replies.guard()), "a command");
-                    if (replies.guard().wasDelivered()) {
-                        receipts.delivered(head.receipt);
-                    } else {
+                    if (!replies.guard().wasDelivered()) {
                         waiting.orphan(head);
                     }
+                    written(head);
                 }
                 yield true;
             }
@@ -448,6 +447,14 @@ public final class Answers {
             case WAITING -> false;
             case GONE -> throw new AssertionError("answered twice");
         };
+    }
+
+    /** The reply to an operation has been written to its connection, unless it is an orphan. */
+    void written(Operation operation) {
+        Receipts.Receipt receipt = operation.receipt;
+        if (receipt != null && !operation.isOrphan) {
+            operation.replies.whenSent(() -> stage.accept(() -> receipts.delivered(receipt)));
+        }
     }
 
     /** The client is gone: writes continue, reads are dropped, and asynchronous work is still started. */

@@ -9,6 +9,8 @@ import dev.huck.raft.core.reply.RecordedReply;
 import dev.huck.raft.core.reply.ReplyGuard;
 import dev.huck.raft.core.session.CommandId;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -97,6 +99,9 @@ public final class ReplyQueue {
 
     /** Whether a command got no reply, so that none may follow while the connection closes. */
     private boolean hasHungUp;
+
+    /** What has to know when the replies since the last flush have been sent. */
+    private final List<Runnable> afterSending = new ArrayList<>();
 
     private int answered;
     private long answeredBytes;
@@ -203,6 +208,10 @@ public final class ReplyQueue {
         publishedIndex = highestIndexShown;
         try {
             connection.flush();
+            if (!afterSending.isEmpty()) {
+                afterSending.forEach(connection::whenSent);
+                afterSending.clear();
+            }
         } catch (RuntimeException e) {
             LOG.warn("can't send replies to {}; closing its connection", connection.remote(), e);
             abort();
@@ -284,6 +293,11 @@ public final class ReplyQueue {
                 flow.end(1, 0);
             }
         }
+    }
+
+    /** Runs a task, on any thread, once the reply that was written last has left the process. */
+    void whenSent(Runnable task) {
+        afterSending.add(task);
     }
 
     /** Removes the answered head of the queue. */

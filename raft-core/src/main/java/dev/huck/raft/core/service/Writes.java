@@ -97,7 +97,9 @@ final class Writes {
         boolean isDelivered = replies.guard().wasDelivered();
         replies.highestIndexShown = Math.max(replies.highestIndexShown, context.index());
         answers.touch(replies);
+        write.receipt = (write.holdsBack && isDelivered) ? receipts.of(context) : null;
         if (atHead) {
+            answers.written(write);
             answers.pop(replies);
         } else {
             Answers.done(write);
@@ -105,10 +107,6 @@ final class Writes {
         if (write.holdsBack && (!isDelivered || write.state == State.FAILED)) {
             write.isOrphan = true;
             putBacks.add(context);
-        } else if (write.holdsBack && atHead) {
-            receipts.delivered(receipts.of(context));
-        } else if (write.holdsBack) {
-            write.receipt = receipts.of(context);
         }
     }
 

@@ -7,6 +7,8 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.core.replica.Requests;
 import dev.huck.raft.core.reply.ReplyGuard;
 import dev.huck.raft.core.testing.Shell.Guest;
+import dev.huck.raft.core.testing.TextSink;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,11 +45,15 @@ class ReceiptTest extends WithPops {
     }
 
     @Test
-    void givesTheTransportTimeToSendTheReply() {
-        served();
-        shell.stage.pass(50_000_000);
-        shell.stage.run();
-        assertTrue(shell.loop.submitted.isEmpty());
+    void waitsUntilTheReplyHasLeftTheProcess() {
+        List<Runnable> whenSent = new ArrayList<>();
+        shell.commit("push registered");
+        Guest slow = shell.connect();
+        slow.connection.sending = whenSent::add;
+        assertEquals("$registered", received(slow.send("pop 0")));
+        assertLeft("[]");
+        whenSent.forEach(Runnable::run);
+        assertLeft("[receipt]");
     }
 
     @Test
@@ -129,6 +135,15 @@ class ReceiptTest extends WithPops {
             shell.commitForwarded(pop);
         }
         assertLeft("[receipt]");
+    }
+
+    @Test
+    void followerSendsNoneForAReplyThatItsTransportHasCutOff() {
+        Guest guest = waitsAtLeader();
+        ((TextSink) guest.connection.replies()).cuts = true;
+        relay(guest.session.replies().waitingAtLeader, reply -> reply.text("registered"));
+        shell.commit("push registered");
+        assertLeft("[registered]");
     }
 
     @Test

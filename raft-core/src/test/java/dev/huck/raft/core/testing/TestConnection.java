@@ -2,6 +2,7 @@ package dev.huck.raft.core.testing;
 
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
+import java.util.concurrent.Executor;
 
 /** A client that remembers what it was sent. */
 public class TestConnection implements ClientConnection {
@@ -15,6 +16,9 @@ public class TestConnection implements ClientConnection {
     public int flushes;
     /** Happens while the machine stage flushes. */
     public Runnable meanwhile = () -> {};
+
+    /** Takes what is to be run once the replies have left the process. */
+    public Executor sending = Runnable::run;
 
     public TestConnection(boolean resp3) {
         this(new TextSink(resp3));
@@ -39,6 +43,11 @@ public class TestConnection implements ClientConnection {
     @Override
     public ReplySink replies() {
         return sink;
+    }
+
+    @Override
+    public void whenSent(Runnable task) {
+        sending.execute(task);
     }
 
     @Override

@@ -6,6 +6,9 @@ import java.nio.charset.StandardCharsets;
 /** Replies as text, in the notation of the protocol on one line: {@code +OK :1 $abc *2 …}. */
 public class TextSink implements ReplySink {
     public final StringBuilder text = new StringBuilder();
+    /** Whether it reports every reply as truncated. */
+    public boolean cuts;
+
     private final boolean resp3;
 
     public TextSink(boolean resp3) {
@@ -14,6 +17,11 @@ public class TextSink implements ReplySink {
 
     private void add(String item) {
         text.append(text.isEmpty() ? "" : " ").append(item);
+    }
+
+    @Override
+    public boolean isLastCut() {
+        return cuts;
     }
 
     @Override

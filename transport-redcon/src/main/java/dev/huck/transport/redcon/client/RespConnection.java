@@ -114,6 +114,11 @@ public final class RespConnection implements ClientConnection {
         }
     }
 
+    @Override
+    public void whenSent(Runnable task) {
+        socket.outbox().whenSent(task);
+    }
+
     /** Sets what takes the first word of each error. */
     void whenErrorIsSent(Consumer<String> action) {
         whenErrorIsSent = action;

@@ -2,6 +2,8 @@ package dev.huck.transport.redcon.io;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.socket.SocketChannel;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -49,6 +51,17 @@ public final class Outbox {
     /** Event loop only. */
     private Runnable whenRead = () -> {};
 
+    /** All bytes that were added, or dropped instead. Same thread as {@link #add}. */
+    private long offered;
+
+    /** All bytes that the socket has accepted. Event loop only. */
+    private long sent;
+
+    /** In the order in which they are due. Event loop only. */
+    private final Queue<AfterSending> tasks = new ArrayDeque<>(0);
+
+    private record AfterSending(long bytes, Runnable task) {}
+
     /**
      * Creates an empty one.
      *
@@ -70,6 +83,7 @@ public final class Outbox {
      * @param bytes writes exactly {@code length} bytes
      */
     public void add(int length, Consumer<ByteBuf> bytes) {
+        offered += length;
         if (!channel.isOpen()) {
             return;
         }
@@ -104,6 +118,23 @@ public final class Outbox {
         }
     }
 
+    /** Runs a task once the socket has accepted all that was added; never if it does not. Same thread as {@link #add}. */
+    public void whenSent(Runnable task) {
+        if (!isDropped()) {
+            AfterSending waiting = new AfterSending(offered, task);
+            socket.run(() -> {
+                tasks.add(waiting);
+                runDueTasks();
+            });
+        }
+    }
+
+    private void runDueTasks() {
+        while (!tasks.isEmpty() && tasks.element().bytes <= sent) {
+            tasks.remove().task.run();
+        }
+    }
+
     /** Passes on to Netty what was added. Event loop only. */
     void drain() {
         draining.set(false); // before taking data, so that what is added later schedules a drain of its own
@@ -112,6 +143,10 @@ public final class Outbox {
             socket.active();
             int bytes = waiting.readableBytes();
             channel.writeAndFlush(waiting).addListener(taken -> {
+                if (taken.isSuccess()) {
+                    sent += bytes;
+                    runDueTasks();
+                }
                 if (free(bytes)) {
                     whenRead.run();
                 }
@@ -162,7 +197,7 @@ public final class Outbox {
 
     /** Disconnects the client, as it would have too much to read. */
     public void overflow(long bytes, String limit) {
-        if (channel.isOpen() && !dropped.getAndSet(true)) {
+        if (!dropped.getAndSet(true) && channel.isOpen()) {
             log.warn("closing client {}: {} bytes of replies are unread, {}", socket.remote(), bytes, limit);
             channel.close();
         }
