@@ -130,7 +130,9 @@ class CloneStormTest {
 
     private static Machine redelivering(int millis) {
         CloneMachine machine = new CloneMachine();
-        new DirectNode(machine).send("config-set", Settings.REDELIVER_AFTER, millis);
+        // Not by a command, after which the machine would take all members for up to date.
+        machine.database()
+                .configure(null, Settings.DEFAULT.with(Command.of("config-set", Settings.REDELIVER_AFTER, millis)));
         return machine;
     }
 

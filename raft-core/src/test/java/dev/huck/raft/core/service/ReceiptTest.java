@@ -66,6 +66,15 @@ class ReceiptTest extends WithPops {
     }
 
     @Test
+    void isNotSentForAReplyThatTheTransportHasCutOff() {
+        shell.commit("push registered");
+        Guest guest = shell.connect();
+        ((TextSink) guest.connection.replies()).cuts = true;
+        received(guest.send("pop 0"));
+        assertLeft("[registered]");
+    }
+
+    @Test
     void isNotSentForTheClientOfAnotherNode() {
         shell.commit("pop 0", "push registered");
         assertLeft("[]");
