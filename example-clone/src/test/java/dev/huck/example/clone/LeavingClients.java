@@ -26,6 +26,9 @@ final class LeavingClients implements StormProgram {
     private final Deque<String> left = new ArrayDeque<>();
     private final Deque<String> pushed = new ArrayDeque<>();
     private int lists;
+    /** While a member speaks an older protocol, no command waits and nothing is put back. */
+    private boolean hasMetOlderMember;
+
     private boolean isCalm;
     private long calmSince = -1;
     private boolean isFinished;
@@ -73,12 +76,18 @@ final class LeavingClients implements StormProgram {
         if (answer != null && answer.startsWith("ERR ")) {
             return; // Not all members know the command yet.
         }
-        if (command.name().equals("rpush")) {
+        if (command.name().equals("blpop")) {
+            hasMetOlderMember = true; // Nothing is pushed to a list while its client is there, so it has not waited.
+        } else if (command.name().equals("rpush")) {
             pushed.add(command.string(0));
-        } else if (command.name().equals("lpop") && (answer != null || !wasReported.getAsBoolean())) {
+        } else if (command.name().equals("lpop") && (answer != null || !isLossExcused())) {
             assertEquals("job", answer, "an element of " + command.string(0) + " was taken for a client that had left");
             checked.run();
         }
+    }
+
+    private boolean isLossExcused() {
+        return (pushesAtOnce && hasMetOlderMember) || wasReported.getAsBoolean();
     }
 
     @Override
