@@ -23,6 +23,9 @@ final class LeavingClients implements StormProgram {
     private final boolean pushesAtOnce;
     private final Runnable checked;
     private final BooleanSupplier wasReported;
+    /** Until the next turn of the one that pushes. A reply to a client whose node can't know yet that it has left is lost. */
+    private final Deque<String> justLeft = new ArrayDeque<>();
+
     private final Deque<String> left = new ArrayDeque<>();
     private final Deque<String> pushed = new ArrayDeque<>();
     private int lists;
@@ -68,7 +71,14 @@ final class LeavingClients implements StormProgram {
     }
 
     private Command push() {
-        return left.isEmpty() ? null : Command.of("RPUSH", left.pop(), "job");
+        Command push = left.isEmpty() ? null : Command.of("RPUSH", left.pop(), "job");
+        settle();
+        return push;
+    }
+
+    private void settle() {
+        justLeft.forEach(left::push);
+        justLeft.clear();
     }
 
     @Override
@@ -93,13 +103,14 @@ final class LeavingClients implements StormProgram {
     @Override
     public void unanswered(int connection, Command command) {
         if (connection < WAITERS && !isCalm) {
-            left.push(command.string(0));
+            justLeft.add(command.string(0));
         }
     }
 
     @Override
     public void finish() {
         isCalm = true;
+        settle();
         isFinished = left.isEmpty() && pushed.isEmpty();
     }
 
