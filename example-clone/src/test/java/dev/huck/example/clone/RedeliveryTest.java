@@ -143,6 +143,25 @@ class RedeliveryTest {
         assertEquals(new Result.Int(3), node.line("ZCARD set"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"DEL list", "RENAME list other", "SWAPDB 3 4"})
+    void elementComesBackWhereItWasTakenThoughTheRestHasGone(String removal) {
+        node.line("BLPOP list 0");
+        node.line(removal);
+        pass(5001);
+        assertEquals(array(bulk("a")), node.line("LRANGE list 0 -1"));
+    }
+
+    @Test
+    void elementsComeBackThoughMemoryIsFull() {
+        node.line("BLPOP list 0");
+        node.line("BZPOPMIN set 0");
+        node.line("config-set maxmemory 1");
+        assertTrue(node.line("RPUSH list d").toString().contains("OOM"));
+        pass(5001);
+        assertEquals(before, contents());
+    }
+
     @Test
     void snapshotHasWhatIsNotConfirmed() throws IOException {
         node.line("BLMPOP 0 1 list LEFT COUNT 9");

@@ -1,0 +1,13 @@
+package dev.huck.example.clone;
+
+import dev.huck.matrix.RatisNodes;
+import org.junit.jupiter.api.condition.EnabledIf;
+
+/** The same with the engine of Apache Ratis. */
+@EnabledIf(value = "dev.huck.example.clone.RatisCommandsIT#isChosen", disabledReason = "runs with -Dhuck.matrix=ratis")
+class RatisUnsentReplyIT extends UnsentReplyIT {
+    @Override
+    ClusterProcesses cluster() {
+        return RatisNodes.cluster(folder);
+    }
+}

@@ -1,0 +1,56 @@
+package dev.huck.example.clone;
+
+import static dev.huck.example.clone.ClusterProcesses.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node is killed while it still has most of the reply to a pop. */
+@Timeout(180)
+@Tag("long")
+class UnsentReplyIT {
+    /** Far longer than the sockets' buffers. */
+    private static final String JOB = "x".repeat(12 << 20);
+
+    @TempDir
+    Path folder;
+
+    ClusterProcesses cluster() {
+        return ClusterProcesses.steady(folder);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void elementComesBackWithRedelivery(boolean atLeader) throws Exception {
+        try (ClusterProcesses cluster = cluster()) {
+            NodeProcess leader = cluster.grow(3).awaitLeader();
+            NodeProcess killed = atLeader ? leader : cluster.others(leader).get(0);
+            NodeProcess other = cluster.others(leader).get(1);
+            redeliverAfter(other, 3_600_000);
+            assertEquals(1L, other.ask("RPUSH", "jobs", JOB));
+            try (Socket stuck = new Socket()) {
+                stuck.setReceiveBufferSize(4096);
+                stuck.connect(new InetSocketAddress(killed.host(), killed.port()));
+                stuck.getOutputStream().write("BLPOP jobs 0\r\n".getBytes(StandardCharsets.US_ASCII));
+                assertEquals('*', stuck.getInputStream().read());
+                killed.kill();
+            }
+            cluster.awaitLeader(cluster.alive());
+            assertEquals(0L, other.insist("LLEN", "jobs"));
+            redeliverAfter(other, 1000);
+            await("the element", () -> other.ask("LLEN", "jobs").equals(1L) ? true : null);
+        }
+    }
+
+    private static void redeliverAfter(NodeProcess node, int millis) throws Exception {
+        await("the setting", () -> "OK".equals(node.ask("CONFIG", "SET", "redeliver-after", millis)) ? true : null);
+    }
+}
