@@ -116,6 +116,9 @@ public interface WriteContext extends ReadContext {
      * {@linkplain #ifUndelivered back}. So a machine that must not lose what it gives out keeps it, and offers it again if no
      * receipt comes in time. The client may have received it anyway.
      *
+     * <p>A reply counts as passed on once the transport {@linkplain dev.huck.raft.api.spi.ClientConnection#whenSent has sent it}, or
+     * an in-process {@link Client} has it.
+     *
      * @param write a command of the machine, which runs with all rights. It is repeated for a minute if it fails, so it may run twice
      * @return the same on every node: false if no receipt will come, which is so where the command could not {@linkplain #await wait}
      */

@@ -18,12 +18,15 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Puts back what was popped for a client whose node does not confirm that it has passed on the reply, if {@code redeliver-after} asks
  * for that. Until then the elements are a part of the data, so they outlive that node.
  */
 public final class Redelivery {
+    private static final Logger LOG = LoggerFactory.getLogger(Redelivery.class);
     private static final String DELIVERED = "pop-delivered";
     private static final String UNDELIVERED = "pop-undelivered";
 
@@ -117,7 +120,14 @@ public final class Redelivery {
                 commands.run(context, command, new Unheard());
             }
         } catch (CommandException e) {
-            // The key has been given a value of another type, which would have replaced these elements too.
+            // A full memory or an import refuses none of these commands. So the key has a value of another type, which
+            // would
+            // have replaced these elements too.
+            LOG.warn(
+                    "what was popped in database {} for a client that may not have got it is dropped: {};"
+                            + " use each key for one type only",
+                    pop.database,
+                    e.getMessage());
         }
     }
 

@@ -122,7 +122,7 @@ final class PackedStrings implements ByteStrings {
         return this;
     }
 
-    /** The strings from one index on are now at another, and end so many bytes later. */
+    /** Moves the end offsets that start at index {@code from} to index {@code to}, and adds {@code growth} to each. */
     private void moveEnds(int from, int to, int growth) {
         if (count > ends.length) {
             ends = Arrays.copyOf(ends, count + SPARE_ENDS);

@@ -146,7 +146,11 @@ public final class Receipts {
         if (++receipt.failures < ATTEMPTS) {
             sendIfComplete(receipt);
         } else {
-            LOG.warn("what a client was given may be given out again, as {} has failed: {}", write.name(), why);
+            LOG.warn(
+                    "what a client was given may be given out again, as {} has failed: {};"
+                            + " check that this node can reach a leader, and whether that work was done twice",
+                    write.name(),
+                    why);
         }
     }
 }
