@@ -265,6 +265,7 @@ final class WaitingWrites {
     private void release(long index, Consumer<Operation> action) {
         List<Operation> elsewhere = atLeader.entrySet().stream()
                 .filter(each -> state.waiting().contains(each.getKey()))
+                .sorted(Map.Entry.comparingByKey())
                 .map(Map.Entry::getValue)
                 .toList();
         state.waiting().clear();
@@ -281,8 +282,9 @@ final class WaitingWrites {
         return write -> fail.accept(write, error);
     }
 
+    /** In the order in which they began to wait, which they keep if they are sent again. */
     private void end(Predicate<CommandId> which, Consumer<Operation> action) {
-        for (CommandId id : here.keySet().stream().filter(which).toList()) {
+        for (CommandId id : here.keySet().stream().filter(which).sorted().toList()) {
             Operation write = here.remove(id);
             if (write != null) {
                 write.replies.waiting = null;

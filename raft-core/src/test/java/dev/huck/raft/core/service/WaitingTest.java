@@ -9,6 +9,7 @@ import dev.huck.raft.core.replica.Requests;
 import dev.huck.raft.core.testing.Shell;
 import dev.huck.raft.core.testing.Shell.Guest;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -149,6 +150,21 @@ class WaitingTest extends WithQueue {
         assertTrue(guest.session.isBlocked());
         assertEquals(":1", received(shell.connect().send("push a")));
         assertEquals("$a :1", received(guest));
+    }
+
+    @Test
+    void anotherLeaderGetsThemInTheirOrder() {
+        List<Guest> guests = new ArrayList<>();
+        for (int i = 0; i < 20; i++) {
+            guests.add(shell.connect().send("pop 0"));
+            received(guests.get(i));
+        }
+        shell.beginTerm();
+        for (int i = 0; i < guests.size(); i++) {
+            received(guests.get(i));
+            shell.commit("push " + i);
+            assertEquals("$" + i, guests.get(i).received());
+        }
     }
 
     @Test
