@@ -167,7 +167,7 @@ public final class Answers {
     void relayed(Operation operation, long index, byte[] reply) {
         if (operation.state == State.WAITING && index > state.index() && ForwardedWrites.isAnsweredHere(operation)) {
             own.hold(operation, index, reply, environment.nanoTime());
-            replicator.refresh(); // Or this node would hear only with the next heartbeat that the entry is committed.
+            replicator.refresh(); // The leader may not say before its next heartbeat that the entry is committed.
         } else {
             relay(operation, index, reply);
         }
@@ -314,7 +314,8 @@ public final class Answers {
         long waiting = replies.unflushedBytes();
         unflushed += waiting - replies.unflushed;
         replies.unflushed = waiting;
-        if (waiting > ReplyQueue.FLUSHED_AT) {
+        // What comes next may close the connection, and then it would be too late to ask when this reply has been sent.
+        if (waiting > ReplyQueue.FLUSHED_AT || replies.awaitsSending()) {
             flush(replies);
         } else if (unflushed > MOST_UNFLUSHED) {
             touched.forEach(this::flush);

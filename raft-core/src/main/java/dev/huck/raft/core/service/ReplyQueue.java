@@ -300,6 +300,11 @@ public final class ReplyQueue {
         afterSending.add(task);
     }
 
+    /** Whether a task of {@link #whenSent} waits for the next flush. */
+    boolean awaitsSending() {
+        return !afterSending.isEmpty();
+    }
+
     /** Removes the answered head of the queue. */
     void pop() {
         Operation head = queue.head();

@@ -56,6 +56,20 @@ class ReceiptTest extends WithPops {
         assertLeft("[receipt]");
     }
 
+    /** As a transport does for a client that sends no more. */
+    @Test
+    void isSentIfTheConnectionIsClosedRightAfterTheReply() {
+        shell.commit("push registered");
+        Guest guest = shell.connect().send("pop 0");
+        guest.session.reply(sink -> {
+            guest.connection.flush();
+            guest.session.closed();
+        });
+        guest.session.flush();
+        assertEquals("$registered", received(guest));
+        assertLeft("[receipt]");
+    }
+
     @Test
     void isNotSentForAClientThatHasLeft() {
         Guest gone = shell.connect().send("pop 0");
