@@ -12,6 +12,9 @@ import java.util.TreeSet;
 
 /** Leads its term: appends, replicates, commits and confirms reads. Steps down when it has lost its quorum. */
 final class Leader implements RoleState {
+    /** Peers hear of a commit within this fraction of a heartbeat. On a busy leader, the next entry tells them before that. */
+    private static final long ANNOUNCES_WITHIN = 50;
+
     final Raft raft;
     final Replication replication;
     final ReadIndex reads;
@@ -22,7 +25,11 @@ final class Leader implements RoleState {
     private final ArrayDeque<long[]> proposed = new ArrayDeque<>();
     private long proposedBytes;
     private long heartbeatAt;
-    private final long openedAt;
+    /** When an early heartbeat tells peers of a commit; never while they know of all. */
+    private long announceAt = Long.MAX_VALUE;
+    /** When it last saw that no other voter's machine was ahead of its own. */
+    private long foremostAt;
+
     private long transferee;
     private long transferUntil;
     private boolean offered;
@@ -41,7 +48,7 @@ final class Leader implements RoleState {
     Leader(Raft raft) {
         this.raft = raft;
         this.opening = raft.log.lastIndex() + 1;
-        this.openedAt = raft.now;
+        this.foremostAt = raft.now;
         this.replication = new Replication(raft);
         this.reads = new ReadIndex(this);
         this.membership = new Membership(this);
@@ -82,14 +89,16 @@ final class Leader implements RoleState {
             declined.add(transferee);
             transferee = 0;
         }
+        long ahead = replication.voterAheadOf(raft.applying.applied());
+        foremostAt = ahead == 0 ? raft.now : foremostAt;
         if (isStalled(2) || isOfNoUse()) {
             raft.becomeFollower(raft.term);
             return;
         }
         if (isStalled(1)) {
-            transfer(0);
+            transfer(isMachineStalled(1) ? ahead : 0);
         }
-        if (raft.now >= heartbeatAt) {
+        if (raft.now >= deadline()) {
             beat();
         }
         replication.resend();
@@ -98,23 +107,26 @@ final class Leader implements RoleState {
 
     @Override
     public long deadline() {
-        return heartbeatAt;
+        return Math.min(heartbeatAt, announceAt);
     }
 
     /**
      * A disk or a machine that hangs is worse than one that fails: a node that can't write or answer must not lead if
-     * another one can. For the machine, time counts from the start of the leadership at the earliest: a command that is
-     * slow on every node must not drive leadership from node to node faster than that. Large writes and entries are
-     * allowed more time.
+     * another one can. Large writes and entries are allowed more time.
      */
     private boolean isStalled(int timeouts) {
         long limit = timeouts * raft.settings().electionMaxNanos();
-        long machineSince = Math.max(openedAt, raft.applying.waitingSince(raft.now));
         long writing = raft.now - raft.log.writingSince(raft.now);
-        long applying = raft.now - machineSince;
         return !raft.configuration().isSoleVoter(raft.self)
                 && ((writing > limit && writing > limit + raft.limits.patienceFor(raft.log.writingBytes()))
-                        || applying > limit + raft.limits.patienceFor(raft.applying.waitingBytes()));
+                        || isMachineStalled(timeouts));
+    }
+
+    /** Time counts only while another machine is ahead: a command that is slow on every node is no reason for another leader. */
+    private boolean isMachineStalled(int timeouts) {
+        long applying = raft.now - Math.max(foremostAt, raft.applying.waitingSince(raft.now));
+        return applying
+                > timeouts * raft.settings().electionMaxNanos() + raft.limits.patienceFor(raft.applying.waitingBytes());
     }
 
     /**
@@ -131,6 +143,7 @@ final class Leader implements RoleState {
 
     private void beat() {
         heartbeatAt = raft.now + raft.settings().heartbeatNanos();
+        announceAt = Long.MAX_VALUE;
         replication.heartbeat();
         if (transferee != 0 && offered) {
             raft.send(new TimeoutNow(raft.self, transferee, raft.term)); // The first may have been lost.
@@ -145,6 +158,9 @@ final class Leader implements RoleState {
         }
         reads.flush();
         replication.flush();
+        announceAt = replication.hasAnnounced(raft.commit)
+                ? Long.MAX_VALUE
+                : Math.min(announceAt, raft.now + raft.settings().heartbeatNanos() / ANNOUNCES_WITHIN);
         if (transferee != 0 && !offered && replication.matchOf(transferee) == raft.log.lastIndex()) {
             offered = true;
             leaseVoided = true;

@@ -40,6 +40,8 @@ final class Progress {
     long match;
     /** Up to here its log counts towards a commit. What a peer receives while it is recovering does not count. */
     long acknowledged;
+    /** The commit index that it was last sent. */
+    long announced;
     /** Not zero while the peer is recovering. */
     long nonce;
 

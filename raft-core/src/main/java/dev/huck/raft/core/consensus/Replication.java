@@ -200,6 +200,23 @@ final class Replication {
         return best;
     }
 
+    /**
+     * Of the voters that may take over, the one whose machine is furthest beyond an index; 0 if none is beyond it. One that does
+     * not report its machine counts as just beyond.
+     */
+    long voterAheadOf(long index) {
+        long best = 0;
+        long furthest = index;
+        for (Progress peer : peers) {
+            long applied = peer.applied == null ? index + 1 : peer.applied.index();
+            if (applied > furthest && mayTakeOver(peer.peer)) {
+                best = peer.peer;
+                furthest = applied;
+            }
+        }
+        return best;
+    }
+
     /** Whether leadership may be handed to a peer: it votes, it answers, and it is not recovering. */
     boolean mayTakeOver(long store) {
         Progress peer = progressOf(store);
@@ -230,6 +247,17 @@ final class Replication {
     }
 
     // ---- appends
+
+    /** Whether all peers that follow the log were sent this commit index. */
+    boolean hasAnnounced(long commit) {
+        for (int i = 0; i < peers.size(); i++) {
+            Progress peer = peers.get(i);
+            if (peer.mode == Mode.REPLICATE && peer.announced < commit) {
+                return false;
+            }
+        }
+        return true;
+    }
 
     /** Sends as much as the windows allow. */
     void flush() {
@@ -321,6 +349,7 @@ final class Replication {
         // Heartbeats are frequent enough for this, while entries also go to a node that was downgraded and answers only
         // now and then.
         Applied applied = entries.isEmpty() && speaksTwo(peer) ? raft.applying.digest() : null;
+        peer.announced = raft.commit;
         raft.send(new Append(
                 raft.self, peer.peer, raft.term, peer.stream, round, previous, entries, raft.commit, applied));
     }

@@ -54,6 +54,56 @@ class GreyFailureTest {
     }
 
     @Test
+    void commandThatIsSlowOnEveryNodeChangesNoLeader() {
+        cluster.hosts.values().forEach(host -> host.stuckMachine = true);
+        long term = first.up().term();
+        cluster.propose(first, "set");
+        cluster.run(10 * SOON);
+        long index = first.up().commitIndex();
+        cluster.host(first.id == 1 ? 2 : 1).step(new Event.Applied(index));
+        cluster.run(SOON / 6); // They don't all finish at the same moment.
+        first.step(new Event.Applied(index));
+        cluster.run(SOON);
+        assertEquals(first.id, leader().id);
+        assertEquals(term, first.up().term());
+    }
+
+    @Test
+    void leaderWhoseMachineStandsStillHandsOverToOneThatGoesOn() {
+        Host stuck = cluster.host(first.id == 1 ? 2 : 1); // Its log would make it the first choice.
+        first.stuckMachine = true;
+        stuck.stuckMachine = true;
+        cluster.propose(first, "set");
+        cluster.run(SOON);
+        assertEquals(6 - first.id - stuck.id, leader().id);
+        assertEquals(0, leaderships(stuck));
+    }
+
+    @Test
+    void leaderWhoseMachineStandsStillLeadsOnIfTheOneThatWasAheadHasGone() {
+        Host ahead = cluster.host(first.id == 1 ? 2 : 1);
+        cluster.hosts.values().forEach(host -> host.stuckMachine = host.id != ahead.id);
+        long term = first.up().term();
+        cluster.propose(first, "set");
+        cluster.run(300);
+        cluster.cutOff.add(ahead.id);
+        cluster.run(3 * SOON);
+        assertEquals(first.id, leader().id);
+        assertEquals(term, first.up().term());
+    }
+
+    @Test
+    void leaderWhoseMachineStandsStillHandsOverToOneThatDoesNotReportItsOwn() {
+        CoreCluster older = CoreCluster.of(3).start();
+        older.hosts.values().forEach(host -> host.up().protocolMax(1));
+        Host leader = older.elect();
+        leader.stuckMachine = true;
+        older.propose(leader, "set");
+        older.run(SOON);
+        assertEquals(Role.FOLLOWER, leader.up().role());
+    }
+
+    @Test
     void leaderWhoseDiskHangsHandsOverOrGoesSilent() {
         first.slowDisk = true;
         cluster.propose(first, "set");

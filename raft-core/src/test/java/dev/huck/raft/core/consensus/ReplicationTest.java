@@ -42,6 +42,22 @@ class ReplicationTest {
         assertEquals(Role.LEADER, cluster.host(1).up().role());
     }
 
+    /** A follower's reads and subscribers wait for that. */
+    @Test
+    void followersHearOfACommitBeforeTheNextHeartbeatIsDue() {
+        CoreCluster cluster = CoreCluster.of(3).start();
+        Host leader = cluster.elect();
+        for (int i = 0; i < 3; i++) {
+            cluster.propose(leader, "set" + i);
+            cluster.run(10);
+            cluster.run(10);
+            cluster.hosts.values().forEach(host -> assertEquals(leader.commands(), host.commands()));
+            assertEquals(i + 1, leader.commands().size());
+        }
+        long untilNext = leader.up().deadline() - cluster.now;
+        assertTrue(untilNext > CoreCluster.SETTINGS.heartbeatNanos() / 2, "they are told only once");
+    }
+
     @Test
     void threeNodesElectOneLeaderAndApplyTheSameCommands() {
         CoreCluster cluster = CoreCluster.of(3).start();
@@ -216,10 +232,12 @@ class ReplicationTest {
         Host leader = cluster.elect();
         ArrayDeque<AppendReply> way = new ArrayDeque<>();
         cluster.drop = message -> message instanceof AppendReply reply && reply.to() == leader.id && way.add(reply);
+        long firstRound = 0;
         for (int i = 0; i < 60; i++) {
             cluster.run(100);
+            firstRound = i == 0 ? way.getLast().round() : firstRound;
             int late = Math.min(i / 3, 12); // hundreds of milliseconds
-            while (!way.isEmpty() && way.getFirst().round() <= i + 1 - late) {
+            while (!way.isEmpty() && way.getFirst().round() <= firstRound + i - late) {
                 leader.step(new Event.Received(way.removeFirst()));
             }
             assertEquals(Role.LEADER, leader.up().role(), "after " + i);
