@@ -120,9 +120,8 @@ public final class Redelivery {
                 commands.run(context, command, new Unheard());
             }
         } catch (CommandException e) {
-            // A full memory or an import refuses none of these commands. So the key has a value of another type, which
-            // would
-            // have replaced these elements too.
+            // These commands run even when memory is full. So the key has a value of another type now,
+            // which would have replaced these elements too.
             LOG.warn(
                     "what was popped in database {} for a client that may not have got it is dropped: {};"
                             + " use each key for one type only",

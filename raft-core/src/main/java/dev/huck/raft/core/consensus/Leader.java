@@ -12,7 +12,7 @@ import java.util.TreeSet;
 
 /** Leads its term: appends, replicates, commits and confirms reads. Steps down when it has lost its quorum. */
 final class Leader implements RoleState {
-    /** Peers hear of a commit within this fraction of a heartbeat. On a busy leader, the next entry tells them before that. */
+    /** Peers hear of a commit within a heartbeat divided by this, unless an entry tells them sooner. */
     private static final long ANNOUNCES_WITHIN = 50;
 
     final Raft raft;
@@ -25,7 +25,7 @@ final class Leader implements RoleState {
     private final ArrayDeque<long[]> proposed = new ArrayDeque<>();
     private long proposedBytes;
     private long heartbeatAt;
-    /** When an early heartbeat tells peers of a commit; never while they know of all. */
+    /** When an early heartbeat tells peers of a commit; {@link Long#MAX_VALUE} if there is nothing to tell. */
     private long announceAt = Long.MAX_VALUE;
     /** When it last saw that no other voter's machine was ahead of its own. */
     private long foremostAt;

@@ -40,7 +40,7 @@ final class Progress {
     long match;
     /** Up to here its log counts towards a commit. What a peer receives while it is recovering does not count. */
     long acknowledged;
-    /** The commit index that it was last sent. */
+    /** Up to here it was told that its log is committed. */
     long announced;
     /** Not zero while the peer is recovering. */
     long nonce;

@@ -202,19 +202,21 @@ final class Replication {
 
     /**
      * Of the voters that may take over, the one whose machine is furthest beyond an index; 0 if none is beyond it. One that does
-     * not report its machine counts as just beyond.
+     * not report its machine, as in protocol 1, is assumed to be one entry ahead.
      */
     long voterAheadOf(long index) {
-        long best = 0;
-        long furthest = index;
+        Progress best = null;
+        long furthest = index + 1;
         for (Progress peer : peers) {
-            long applied = peer.applied == null ? index + 1 : peer.applied.index();
-            if (applied > furthest && mayTakeOver(peer.peer)) {
-                best = peer.peer;
+            Applied reported = allSpeakTwo() ? peer.applied : null;
+            long applied = reported == null ? index + 1 : reported.index();
+            boolean isBetter = applied > furthest || (applied == furthest && (best == null || peer.match > best.match));
+            if (isBetter && mayTakeOver(peer.peer)) {
+                best = peer;
                 furthest = applied;
             }
         }
-        return best;
+        return best == null ? 0 : best.peer;
     }
 
     /** Whether leadership may be handed to a peer: it votes, it answers, and it is not recovering. */
@@ -248,11 +250,11 @@ final class Replication {
 
     // ---- appends
 
-    /** Whether all peers that follow the log were sent this commit index. */
+    /** Whether each peer that follows the log was told how much of its own is committed. */
     boolean hasAnnounced(long commit) {
         for (int i = 0; i < peers.size(); i++) {
             Progress peer = peers.get(i);
-            if (peer.mode == Mode.REPLICATE && peer.announced < commit) {
+            if (peer.mode == Mode.REPLICATE && peer.announced < Math.min(commit, peer.match)) {
                 return false;
             }
         }
@@ -349,7 +351,8 @@ final class Replication {
         // Heartbeats are frequent enough for this, while entries also go to a node that was downgraded and answers only
         // now and then.
         Applied applied = entries.isEmpty() && speaksTwo(peer) ? raft.applying.digest() : null;
-        peer.announced = raft.commit;
+        // A heartbeat may overtake entries, and then commits none of them.
+        peer.announced = Math.min(raft.commit, Math.max(peer.match, previous.index() + entries.size()));
         raft.send(new Append(
                 raft.self, peer.peer, raft.term, peer.stream, round, previous, entries, raft.commit, applied));
     }
@@ -360,9 +363,11 @@ final class Replication {
      * is addressed in version 1.
      */
     private boolean speaksTwo(Progress peer) {
-        return raft.protocolMax >= 2
-                && raft.configuration().protocol() >= 2
-                && silentFor(peer) < raft.settings().electionMinNanos() / 2;
+        return allSpeakTwo() && silentFor(peer) < raft.settings().electionMinNanos() / 2;
+    }
+
+    private boolean allSpeakTwo() {
+        return raft.protocolMax >= 2 && raft.configuration().protocol() >= 2;
     }
 
     void appendReply(AppendReply reply) {

@@ -167,7 +167,7 @@ public final class Answers {
     void relayed(Operation operation, long index, byte[] reply) {
         if (operation.state == State.WAITING && index > state.index() && ForwardedWrites.isAnsweredHere(operation)) {
             own.hold(operation, index, reply, environment.nanoTime());
-            replicator.refresh(); // The leader may not say before its next heartbeat that the entry is committed.
+            replicator.refresh(); // An older leader would announce the commit only with its next heartbeat.
         } else {
             relay(operation, index, reply);
         }

@@ -265,7 +265,6 @@ final class WaitingWrites {
     private void release(long index, Consumer<Operation> action) {
         List<Operation> elsewhere = atLeader.entrySet().stream()
                 .filter(each -> state.waiting().contains(each.getKey()))
-                .sorted(Map.Entry.comparingByKey())
                 .map(Map.Entry::getValue)
                 .toList();
         state.waiting().clear();

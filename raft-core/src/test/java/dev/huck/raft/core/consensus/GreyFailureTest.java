@@ -93,14 +93,15 @@ class GreyFailureTest {
     }
 
     @Test
-    void leaderWhoseMachineStandsStillHandsOverToOneThatDoesNotReportItsOwn() {
-        CoreCluster older = CoreCluster.of(3).start();
-        older.hosts.values().forEach(host -> host.up().protocolMax(1));
-        Host leader = older.elect();
-        leader.stuckMachine = true;
-        older.propose(leader, "set");
-        older.run(SOON);
-        assertEquals(Role.FOLLOWER, leader.up().role());
+    void inProtocolOneALeaderWhoseMachineStandsStillHandsOverToTheLongestLog() {
+        cluster.run(300); // They have reported their machines, and do so no more.
+        cluster.hosts.values().forEach(host -> host.up().protocolMax(1));
+        Host lagging = cluster.host(first.id == 1 ? 2 : 1);
+        lagging.slowDisk = true;
+        first.stuckMachine = true;
+        cluster.propose(first, "set");
+        cluster.run(SOON / 2);
+        assertEquals(6 - first.id - lagging.id, leader().id);
     }
 
     @Test

@@ -59,6 +59,23 @@ class ReplicationTest {
     }
 
     @Test
+    void followerThatGetsAnEntryAfterTheNewsOfItsCommitIsToldAgain() {
+        CoreCluster cluster = CoreCluster.of(3).start();
+        Host leader = cluster.elect();
+        Host late = cluster.host(leader.id == 1 ? 2 : 1);
+        List<Message> way = new ArrayList<>();
+        cluster.drop = message -> message instanceof Message.Append append
+                && append.to() == late.id
+                && !append.entries().isEmpty()
+                && way.add(append);
+        cluster.propose(leader, "set");
+        cluster.run(20);
+        way.forEach(append -> late.step(new Event.Received(append)));
+        cluster.run(20);
+        assertEquals(List.of("set"), late.commands());
+    }
+
+    @Test
     void threeNodesElectOneLeaderAndApplyTheSameCommands() {
         CoreCluster cluster = CoreCluster.of(3).start();
         Host leader = cluster.elect();

@@ -33,7 +33,7 @@ final class StateReader {
     static final long EPOCH = 1L << 60;
 
     /**
-     * Fields that are not part of the state: times of elections (which may be due at any time), times when rounds were
+     * Fields that are not part of the state: times of elections and heartbeats (which may be due at any time), times when rounds were
      * sent (only needed for leases), allowed silences, the last published values, and values that follow from the log's
      * entries.
      */
@@ -41,6 +41,8 @@ final class StateReader {
             "Follower.electionAt",
             "Candidate.electionAt",
             "Leader.heartbeatAt",
+            "Leader.announceAt",
+            "Progress.announced",
             "Raft.burden",
             "Replication.roundSentAt",
             "Raft.published",
