@@ -35,16 +35,16 @@ final class Switch {
     void run() throws InterruptedException {
         String before = fenceBefore();
         catchUp(); // So that writes stand still only for what comes in the meantime.
+        String undo = undo(before);
+        report.say("stopping writes at " + source + ". If this program is interrupted, run it again, or send " + undo);
         long start = System.nanoTime();
         Status status;
         try {
             source.set(FENCE, MORE_THAN_IT_HAS);
             status = catchUp();
         } catch (Failure e) {
-            source.set(FENCE, before);
-            throw new Failure(e.getMessage() + ". Nothing was switched: " + source + " takes writes as before");
+            throw new Failure(e.getMessage() + ". Nothing was switched: " + source + " " + removeFence(before));
         }
-        String undo = "CONFIG SET " + FENCE + " " + before;
         try {
             end(status);
         } catch (Failure e) {
@@ -54,6 +54,20 @@ final class Switch {
         report.say("switched: the cluster has everything, and takes writes. Writes stood still for " + millis + " ms");
         report.say("Point the application to the cluster now. " + source + " refuses writes until it restarts, or gets "
                 + undo);
+    }
+
+    private static String undo(String before) {
+        return "CONFIG SET " + FENCE + " " + before;
+    }
+
+    /** Returns what the source does now. */
+    private String removeFence(String before) {
+        try {
+            source.set(FENCE, before);
+            return "takes writes as before";
+        } catch (Failure e) {
+            return "may refuse writes: try again, or send it " + undo(before);
+        }
     }
 
     private String fenceBefore() {

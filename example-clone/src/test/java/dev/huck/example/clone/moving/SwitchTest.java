@@ -1,0 +1,142 @@
+package dev.huck.example.clone.moving;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Test;
+
+/** A switch that fails after it has stopped the application's writes. Both servers are mocks, as it has to fail at that moment. */
+class SwitchTest {
+    private static final String SET = "CONFIG SET min-replicas-to-write ";
+    private static final String OK = "+OK";
+
+    private final ByteArrayOutputStream printed = new ByteArrayOutputStream();
+
+    private volatile int replicasToWrite = 2;
+    private volatile String printedBeforeTheStop = "";
+    private volatile boolean isOpened;
+
+    private String failureAfterTheStop = "";
+    private boolean isSourceLost;
+    private boolean isEndRefused;
+
+    @Test
+    void operatorLearnsHowToUndoItBeforeWritesStop() throws Exception {
+        run();
+        assertTrue(isOpened && isStopped());
+        assertTrue(printedBeforeTheStop.contains(SET + 2), printedBeforeTheStop);
+    }
+
+    @Test
+    void sourceTakesWritesAgainIfTheClusterCannotCatchUp() {
+        failureAfterTheStop = "a command has failed";
+        assertFailsWith("Nothing was switched");
+        assertEquals(2, replicasToWrite);
+    }
+
+    @Test
+    void operatorIsToldIfTheSourceMayStillRefuseWrites() {
+        isSourceLost = true;
+        assertFailsWith("may refuse writes: try again, or send it " + SET + 2);
+    }
+
+    @Test
+    void sourceStaysStoppedIfTheClusterMayHaveBeenOpened() {
+        isEndRefused = true;
+        assertFailsWith("refuses writes: try again, or send it " + SET + 2);
+        assertTrue(isStopped());
+    }
+
+    private void assertFailsWith(String text) {
+        String message = assertThrows(Failure.class, this::run).getMessage();
+        assertTrue(message.contains(text), message);
+        assertFalse(isOpened);
+    }
+
+    private void run() throws Exception {
+        try (ServerSocket source = listen(this::source);
+                ServerSocket node = listen(this::node)) {
+            Cluster cluster = new Cluster(List.of(at(node)), line -> {});
+            new Switch(new Source(at(source)), cluster, new Report(new PrintStream(printed, true, US_ASCII))).run();
+        }
+    }
+
+    private boolean isStopped() {
+        return replicasToWrite > 2;
+    }
+
+    private String source(String command) {
+        if (isSourceLost && isStopped()) {
+            return null;
+        } else if (command.startsWith(SET)) {
+            printedBeforeTheStop = printed.toString(US_ASCII);
+            replicasToWrite = Integer.parseInt(command.substring(SET.length()));
+            return OK;
+        }
+        return command.startsWith("INFO") ? "+role:master" : "*2\r\n+setting\r\n+2";
+    }
+
+    private String node(String command) {
+        if (command.equals("IMPORT STATUS")) {
+            return "*10\r\n+run\r\n+id\r\n+step\r\n:1\r\n+note\r\n+history 0 0\r\n+failure\r\n+%s\r\n+data\r\n:1"
+                    .formatted(isStopped() ? failureAfterTheStop : "");
+        } else if (command.startsWith("IMPORT END")) {
+            isOpened = !isEndRefused;
+            return isOpened ? OK : "-ERR refused";
+        }
+        return OK;
+    }
+
+    private static Server at(ServerSocket socket) {
+        return new Server(socket.getInetAddress().getHostAddress(), socket.getLocalPort(), null, null, null);
+    }
+
+    /** Serves one connection after the other. A reply of null closes the connection. */
+    private static ServerSocket listen(UnaryOperator<String> replies) throws IOException {
+        ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+        Thread thread = new Thread(() -> {
+            while (!server.isClosed()) {
+                try (Socket client = server.accept()) {
+                    serve(client, replies);
+                } catch (IOException e) {
+                    // The test is over.
+                }
+            }
+        });
+        thread.setDaemon(true);
+        thread.start();
+        return server;
+    }
+
+    private static void serve(Socket client, UnaryOperator<String> replies) throws IOException {
+        BufferedReader in = new BufferedReader(new InputStreamReader(client.getInputStream(), US_ASCII));
+        for (String count = in.readLine(); count != null; count = in.readLine()) {
+            List<String> words = new ArrayList<>();
+            while (words.size() < Integer.parseInt(count.substring(1))) {
+                in.readLine(); // its length
+                words.add(in.readLine());
+            }
+            words.set(0, words.get(0).toUpperCase(Locale.ROOT));
+            String reply = replies.apply(String.join(" ", words));
+            if (reply == null) {
+                return;
+            }
+            client.getOutputStream().write((reply + "\r\n").getBytes(US_ASCII));
+        }
+    }
+}
