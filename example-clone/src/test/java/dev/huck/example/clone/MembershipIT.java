@@ -74,7 +74,7 @@ class MembershipIT {
     }
 
     /** A log is kept from the snapshot before the newest, so it takes two. */
-    private static void compact(NodeProcess leader) throws Exception {
+    static void compact(NodeProcess leader) throws Exception {
         snapshot(leader);
         long first = Long.parseLong(leader.stats().get("last_snapshot_index"));
         assertEquals("OK", leader.ask("SET", "between", "snapshots"));

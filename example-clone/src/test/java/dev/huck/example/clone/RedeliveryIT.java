@@ -113,6 +113,26 @@ class RedeliveryIT {
     }
 
     @Test
+    void nodeThatKnowsOfAPopOnlyFromASnapshotPutsItBack() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.steady(folder, "--log-tail", "0")) {
+            NodeProcess first = cluster.grow(1).awaitLeader();
+            UnsentReplyIT.redeliverAfter(first, 3_600_000);
+            assertEquals(1L, first.ask("RPUSH", "jobs", UnsentReplyIT.JOB));
+            UnsentReplyIT.killDuringPop(first);
+            first.start();
+            MembershipIT.compact(cluster.awaitLeader());
+
+            NodeProcess second = cluster.grow(2).others(first).get(0);
+            assertTrue(Long.parseLong(second.stats().get("last_snapshot_index")) > 0, "it has got no snapshot");
+            assertEquals("OK", cluster.awaitLeader().ask("RAFTREMOVEPEER", first.address()));
+            cluster.awaitLeader(List.of(second));
+            assertEquals(0L, second.insist("LLEN", "jobs"));
+            UnsentReplyIT.redeliverAfter(second, 1000);
+            await("the element", () -> second.ask("LLEN", "jobs").equals(1L) ? true : null);
+        }
+    }
+
+    @Test
     void nodesConfirmWhatTheirClientsGot() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.steady(folder)) {
             NodeProcess leader = cluster.grow(3).awaitLeader();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class UnsentReplyIT {
     /** Far longer than the sockets' buffers. */
-    private static final String JOB = "x".repeat(12 << 20);
+    static final String JOB = "x".repeat(12 << 20);
 
     @TempDir
     Path folder;
@@ -36,13 +36,7 @@ class UnsentReplyIT {
             NodeProcess other = cluster.others(leader).get(1);
             redeliverAfter(other, 3_600_000);
             assertEquals(1L, other.ask("RPUSH", "jobs", JOB));
-            try (Socket stuck = new Socket()) {
-                stuck.setReceiveBufferSize(4096);
-                stuck.connect(new InetSocketAddress(killed.host(), killed.port()));
-                stuck.getOutputStream().write("BLPOP jobs 0\r\n".getBytes(StandardCharsets.US_ASCII));
-                assertEquals('*', stuck.getInputStream().read());
-                killed.kill();
-            }
+            killDuringPop(killed);
             cluster.awaitLeader(cluster.alive());
             assertEquals(0L, other.insist("LLEN", "jobs"));
             redeliverAfter(other, 1000);
@@ -50,7 +44,17 @@ class UnsentReplyIT {
         }
     }
 
-    private static void redeliverAfter(NodeProcess node, int millis) throws Exception {
+    static void killDuringPop(NodeProcess node) throws Exception {
+        try (Socket stuck = new Socket()) {
+            stuck.setReceiveBufferSize(4096);
+            stuck.connect(new InetSocketAddress(node.host(), node.port()));
+            stuck.getOutputStream().write("BLPOP jobs 0\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertEquals('*', stuck.getInputStream().read());
+            node.kill();
+        }
+    }
+
+    static void redeliverAfter(NodeProcess node, int millis) throws Exception {
         await("the setting", () -> "OK".equals(node.ask("CONFIG", "SET", "redeliver-after", millis)) ? true : null);
     }
 }
