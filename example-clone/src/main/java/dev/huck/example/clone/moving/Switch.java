@@ -13,7 +13,9 @@ final class Switch {
      */
     private static final String FENCE = "min-replicas-to-write";
 
-    private static final String MORE_THAN_IT_HAS = "1000000";
+    /** Added to the source's own value, so that a later attempt still knows that. */
+    private static final int MORE_THAN_IT_HAS = 1_000_000;
+
     private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("huck.switch.seconds", 20));
 
     private final Source source;
@@ -33,14 +35,24 @@ final class Switch {
     }
 
     void run() throws InterruptedException {
-        String before = fenceBefore();
+        int fence = fence();
+        int before = fence % MORE_THAN_IT_HAS;
+        if (fence == before) {
+            stopAndEnd(before);
+        } else {
+            resume(before);
+        }
+        report.say("Point the application to the cluster now. " + source + " refuses writes until it restarts, or gets "
+                + undo(before));
+    }
+
+    private void stopAndEnd(int before) throws InterruptedException {
         catchUp(); // So that writes stand still only for what comes in the meantime.
-        String undo = undo(before);
-        report.say("stopping writes at " + source + ". If this program is interrupted, run it again, or send " + undo);
+        report.say("stopping writes at " + source + ". If this is interrupted: " + advice(before));
         long start = System.nanoTime();
         Status status;
         try {
-            source.set(FENCE, MORE_THAN_IT_HAS);
+            source.set(FENCE, Integer.toString(MORE_THAN_IT_HAS + before));
             status = catchUp();
         } catch (Failure e) {
             throw new Failure(e.getMessage() + ". Nothing was switched: " + source + " " + removeFence(before));
@@ -48,29 +60,49 @@ final class Switch {
         try {
             end(status);
         } catch (Failure e) {
-            throw new Failure(e.getMessage() + ". " + source + " refuses writes: try again, or send it " + undo);
+            throw new Failure(e.getMessage() + ". " + source + " refuses writes: " + advice(before));
         }
         long millis = Duration.ofNanos(System.nanoTime() - start).toMillis();
         report.say("switched: the cluster has everything, and takes writes. Writes stood still for " + millis + " ms");
-        report.say("Point the application to the cluster now. " + source + " refuses writes until it restarts, or gets "
-                + undo);
     }
 
-    private static String undo(String before) {
+    /** After an attempt that has stopped the writes. It may have opened the cluster too, so the source stays as it is. */
+    private void resume(int before) throws InterruptedException {
+        try {
+            if (status().isImporting()) {
+                end(catchUp());
+                report.say("switched: the cluster has everything, and takes writes");
+                return;
+            }
+        } catch (Failure e) {
+            throw new Failure(
+                    e.getMessage() + ". An earlier --switch has stopped writes at " + source + ": " + advice(before));
+        }
+        throw new Failure("the cluster follows no Redis, and an earlier --switch has stopped writes at " + source
+                + ". If that copied to this cluster, it has ended: point the application to the cluster");
+    }
+
+    /** Once the cluster is open, writes at the source would not be copied. */
+    private static String advice(int before) {
+        return "run --switch again. To give up instead, check that IMPORT STATUS at the cluster still names a run,"
+                + " then send the source " + undo(before);
+    }
+
+    private static String undo(int before) {
         return "CONFIG SET " + FENCE + " " + before;
     }
 
     /** Returns what the source does now. */
-    private String removeFence(String before) {
+    private String removeFence(int before) {
         try {
-            source.set(FENCE, before);
+            source.set(FENCE, Integer.toString(before));
             return "takes writes as before";
         } catch (Failure e) {
             return "may refuse writes: try again, or send it " + undo(before);
         }
     }
 
-    private String fenceBefore() {
+    private int fence() {
         if (!source.info().isPrimary()) {
             throw new Failure(source + " is a replica, so writes can't be stopped there: stop them yourself, wait until"
                     + " it has them all, then use --finish");
@@ -79,8 +111,7 @@ final class Switch {
             if (source.setting("min-replicas-max-lag").equals("0")) {
                 throw new Failure("with min-replicas-max-lag 0, " + source + " can't be made to refuse writes");
             }
-            String now = source.setting(FENCE);
-            return now.equals(MORE_THAN_IT_HAS) ? "0" : now; // An earlier attempt has left it.
+            return Integer.parseInt(source.setting(FENCE));
         } catch (Failure e) {
             throw new Failure(e.getMessage() + ". Stop the writes yourself, then use --finish");
         }
@@ -91,7 +122,7 @@ final class Switch {
         Source.Info info = source.info();
         long start = System.nanoTime();
         while (true) {
-            Status status = Status.of(cluster.insist(() -> cluster.call("IMPORT", "STATUS")));
+            Status status = status();
             Position position = status.position();
             if (!status.isImporting()) {
                 throw new Failure("the cluster follows no Redis: run follow first, without --switch or --finish");
@@ -109,6 +140,10 @@ final class Switch {
             }
             Thread.sleep(2);
         }
+    }
+
+    private Status status() throws InterruptedException {
+        return Status.of(cluster.insist(() -> cluster.call("IMPORT", "STATUS")));
     }
 
     private void end(Status status) throws InterruptedException {

@@ -2,7 +2,6 @@ package dev.huck.example.clone.moving;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,9 +30,9 @@ class SwitchTest {
     private volatile String printedBeforeTheStop = "";
     private volatile boolean isOpened;
 
-    private String failureAfterTheStop = "";
-    private boolean isSourceLost;
-    private boolean isEndRefused;
+    private volatile String failureAfterTheStop = "";
+    private volatile boolean isSourceLost;
+    private volatile boolean isEndRefused;
 
     @Test
     void operatorLearnsHowToUndoItBeforeWritesStop() throws Exception {
@@ -58,14 +57,41 @@ class SwitchTest {
     @Test
     void sourceStaysStoppedIfTheClusterMayHaveBeenOpened() {
         isEndRefused = true;
-        assertFailsWith("refuses writes: try again, or send it " + SET + 2);
+        assertFailsWith("check that IMPORT STATUS");
+        assertTrue(isStopped());
+    }
+
+    @Test
+    void secondAttemptCompletesTheFirstAndKnowsTheSourcesOwnSetting() throws Exception {
+        isEndRefused = true;
+        assertFailsWith("run --switch again");
+        isEndRefused = false;
+        run();
+        assertTrue(isOpened && isStopped());
+        assertTrue(printed.toString(US_ASCII).strip().endsWith("or gets " + SET + 2));
+    }
+
+    @Test
+    void secondAttemptThatFailsSaysThatWritesAreStillStopped() {
+        isEndRefused = true;
+        assertFailsWith("run --switch again");
+        failureAfterTheStop = "a command has failed";
+        assertFailsWith("An earlier --switch has stopped writes");
+        assertTrue(isStopped());
+    }
+
+    @Test
+    void attemptAfterOneThatHasEndedLeavesTheSourceStopped() throws Exception {
+        run();
+        assertFailsWith("point the application to the cluster");
         assertTrue(isStopped());
     }
 
     private void assertFailsWith(String text) {
+        boolean wasOpened = isOpened;
         String message = assertThrows(Failure.class, this::run).getMessage();
         assertTrue(message.contains(text), message);
-        assertFalse(isOpened);
+        assertEquals(wasOpened, isOpened);
     }
 
     private void run() throws Exception {
@@ -88,13 +114,13 @@ class SwitchTest {
             replicasToWrite = Integer.parseInt(command.substring(SET.length()));
             return OK;
         }
-        return command.startsWith("INFO") ? "+role:master" : "*2\r\n+setting\r\n+2";
+        return command.startsWith("INFO") ? "+role:master" : "*2\r\n+setting\r\n+" + replicasToWrite;
     }
 
     private String node(String command) {
         if (command.equals("IMPORT STATUS")) {
-            return "*10\r\n+run\r\n+id\r\n+step\r\n:1\r\n+note\r\n+history 0 0\r\n+failure\r\n+%s\r\n+data\r\n:1"
-                    .formatted(isStopped() ? failureAfterTheStop : "");
+            return "*10\r\n+run\r\n+%s\r\n+step\r\n:1\r\n+note\r\n+history 0 0\r\n+failure\r\n+%s\r\n+data\r\n:1"
+                    .formatted(isOpened ? "" : "id", isStopped() ? failureAfterTheStop : "");
         } else if (command.startsWith("IMPORT END")) {
             isOpened = !isEndRefused;
             return isOpened ? OK : "-ERR refused";
