@@ -128,7 +128,7 @@ class RedeliveryIT {
             cluster.awaitLeader(List.of(second));
             assertEquals(0L, second.insist("LLEN", "jobs"));
             UnsentReplyIT.redeliverAfter(second, 1000);
-            await("the element", () -> second.ask("LLEN", "jobs").equals(1L) ? true : null);
+            UnsentReplyIT.awaitJob(second);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.huck.example.clone;
 
 import static dev.huck.example.clone.ClusterProcesses.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -40,7 +41,7 @@ class UnsentReplyIT {
             cluster.awaitLeader(cluster.alive());
             assertEquals(0L, other.insist("LLEN", "jobs"));
             redeliverAfter(other, 1000);
-            await("the element", () -> other.ask("LLEN", "jobs").equals(1L) ? true : null);
+            awaitJob(other);
         }
     }
 
@@ -52,6 +53,11 @@ class UnsentReplyIT {
             assertEquals('*', stuck.getInputStream().read());
             node.kill();
         }
+    }
+
+    static void awaitJob(NodeProcess node) throws Exception {
+        await("the element", () -> node.ask("LLEN", "jobs").equals(1L) ? true : null);
+        assertTrue(JOB.equals(node.insist("LINDEX", "jobs", 0)), "another element has come back");
     }
 
     static void redeliverAfter(NodeProcess node, int millis) throws Exception {

@@ -123,7 +123,7 @@ public final class Redelivery {
             // These commands run even when memory is full. So the key has a value of another type now,
             // which would have replaced these elements too.
             LOG.warn(
-                    "what was popped in database {} for a client that may not have got it is dropped: {};"
+                    "dropped an unconfirmed pop in database {}, as it can't be put back: {};"
                             + " use each key for one type only",
                     pop.database,
                     e.getMessage());

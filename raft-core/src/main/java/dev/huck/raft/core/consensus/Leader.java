@@ -12,8 +12,8 @@ import java.util.TreeSet;
 
 /** Leads its term: appends, replicates, commits and confirms reads. Steps down when it has lost its quorum. */
 final class Leader implements RoleState {
-    /** Peers hear of a commit within a heartbeat divided by this, unless an entry tells them sooner. */
-    private static final long ANNOUNCES_WITHIN = 50;
+    /** The most announcements of commits in the time between two heartbeats. */
+    private static final long ANNOUNCEMENTS = 50;
 
     final Raft raft;
     final Replication replication;
@@ -160,7 +160,7 @@ final class Leader implements RoleState {
         replication.flush();
         announceAt = replication.hasAnnounced(raft.commit)
                 ? Long.MAX_VALUE
-                : Math.min(announceAt, raft.now + raft.settings().heartbeatNanos() / ANNOUNCES_WITHIN);
+                : Math.min(announceAt, raft.now + raft.settings().heartbeatNanos() / ANNOUNCEMENTS);
         if (transferee != 0 && !offered && replication.matchOf(transferee) == raft.log.lastIndex()) {
             offered = true;
             leaseVoided = true;

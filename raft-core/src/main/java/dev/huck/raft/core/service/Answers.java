@@ -314,7 +314,7 @@ public final class Answers {
         long waiting = replies.unflushedBytes();
         unflushed += waiting - replies.unflushed;
         replies.unflushed = waiting;
-        // What comes next may close the connection, and then it would be too late to ask when this reply has been sent.
+        // A later reply may close the connection, and then it would be too late to ask when this one has been sent.
         if (waiting > ReplyQueue.FLUSHED_AT || replies.awaitsSending()) {
             flush(replies);
         } else if (unflushed > MOST_UNFLUSHED) {
