@@ -57,7 +57,9 @@ final class LeavingClients implements StormProgram {
     @Override
     public Command next(int connection, long nanos) {
         if (connection < WAITERS) {
-            return isCalm ? null : Command.of("BLPOP", "jobs" + lists++, 0);
+            // One goes on after the storm, as a member may have returned to an older protocol at its very end.
+            boolean probes = connection == 0 && pushesAtOnce && !hasMetOlderMember && !isFinished;
+            return isCalm && !probes ? null : Command.of("BLPOP", "jobs" + lists++, 0);
         }
         if (!isCalm) {
             return pushesAtOnce ? push() : null;

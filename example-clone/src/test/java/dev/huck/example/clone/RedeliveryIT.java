@@ -133,6 +133,27 @@ class RedeliveryIT {
     }
 
     @Test
+    void popIsKeptWhileAMemberSpeaksAnOlderProtocolAndPutBackAfterwards() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.steady(folder)) {
+            NodeProcess node = cluster.grow(1).awaitLeader();
+            UnsentReplyIT.redeliverAfter(node, 3_600_000);
+            assertEquals(1L, node.ask("RPUSH", "jobs", UnsentReplyIT.JOB));
+            UnsentReplyIT.killDuringPop(node);
+
+            node.with("--protocol-max", Release.PROTOCOL).start();
+            RollingUpgradeIT.awaitConfig(cluster, "protocol", Long.parseLong(Release.PROTOCOL));
+            UnsentReplyIT.redeliverAfter(node, 1000);
+            MembershipIT.compact(node);
+            assertEquals(0L, node.insist("LLEN", "jobs"));
+            assertEquals("1", node.info("stats").get("unconfirmed_pops"));
+
+            assertEquals(0, node.terminate(), node.complained());
+            node.without("--protocol-max").start();
+            UnsentReplyIT.awaitJob(node);
+        }
+    }
+
+    @Test
     void nodesConfirmWhatTheirClientsGot() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.steady(folder)) {
             NodeProcess leader = cluster.grow(3).awaitLeader();

@@ -36,7 +36,7 @@ class RollingUpgradeIT {
         return addresses;
     }
 
-    private static void awaitConfig(ClusterProcesses cluster, String name, Object wanted) throws Exception {
+    static void awaitConfig(ClusterProcesses cluster, String name, Object wanted) throws Exception {
         ClusterProcesses.await(name + " " + wanted, () -> {
             NodeProcess leader = cluster.awaitLeader();
             return wanted.equals(config(leader, name)) ? leader : null;
