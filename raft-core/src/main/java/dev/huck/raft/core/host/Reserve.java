@@ -10,6 +10,8 @@ public final class Reserve {
     private static final int HEAPS_PARTS = 2048;
 
     private static final int ROOM = 256 << 10;
+    /** Causes can form a circle. */
+    private static final int DEEPEST_CAUSE = 10;
 
     private static byte @Nullable [] held;
 
@@ -30,6 +32,21 @@ public final class Reserve {
     public static void requireRoom() {
         trial = new byte[ROOM];
         trial = null;
+    }
+
+    /**
+     * Returns the {@link OutOfMemoryError} that has caused an error of the JVM, or else what was thrown. The JVM wraps it if there is
+     * no memory for linking a lambda, as it does when that first runs. Needs no memory.
+     */
+    public static Throwable unwrap(Throwable thrown) {
+        Throwable cause = thrown instanceof Error ? thrown : null;
+        for (int depth = 0; cause != null && depth < DEEPEST_CAUSE; depth++) {
+            if (cause instanceof OutOfMemoryError) {
+                return cause;
+            }
+            cause = cause.getCause();
+        }
+        return thrown;
     }
 
     /** Frees it. Other threads may take the memory first. */

@@ -242,7 +242,8 @@ public abstract class ServingNode implements Node, Gateway {
      *
      * @throws OutOfMemoryError if there is no memory to stop with; call it again
      */
-    protected final void fail(Throwable cause) {
+    protected final void fail(Throwable thrown) {
+        Throwable cause = Reserve.unwrap(thrown);
         note(cause);
         try {
             if (cause instanceof OutOfMemoryError) {
@@ -277,7 +278,8 @@ public abstract class ServingNode implements Node, Gateway {
     /** Needs no memory. */
     private void note(Throwable cause) {
         synchronized (end) {
-            if (failure == null) {
+            // A class whose initializer had no memory fails from then on, without saying why.
+            if (failure == null || (failure instanceof LinkageError && cause instanceof OutOfMemoryError)) {
                 failure = cause;
             }
             if (cause instanceof OutOfMemoryError && !isOutOfMemory) {
@@ -356,7 +358,8 @@ public abstract class ServingNode implements Node, Gateway {
     }
 
     /** Returns what those are told who wait for the node; null if nothing failed. */
-    protected final @Nullable HuckException problem(@Nullable Throwable cause) {
+    protected final @Nullable HuckException problem(@Nullable Throwable thrown) {
+        Throwable cause = thrown == null ? null : Reserve.unwrap(thrown);
         try {
             return cause == null || cause instanceof HuckException
                     ? (HuckException) cause

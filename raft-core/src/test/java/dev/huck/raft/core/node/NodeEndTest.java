@@ -123,6 +123,24 @@ class NodeEndTest {
     }
 
     @Test
+    void aLambdaThatCannotBeLinkedWithoutMemoryIsReportedAsOutOfMemory() throws Exception {
+        NodeWorld world = new NodeWorld(store -> new Spoiled(store) {
+            @Override
+            public void append(List<LogEntry> entries) throws IOException {
+                if (entries.stream().anyMatch(entry -> Entries.type(entry.payload()) == Entries.COMMANDS)) {
+                    throw new BootstrapMethodError("no link", new Exception(new OutOfMemoryError("planned")));
+                }
+                super.append(entries);
+            }
+        });
+        RaftNode node = world.open();
+        awaitLeader(node);
+        node.client().send("inc");
+        HuckException stopped = assertThrows(HuckException.class, node::awaitClose);
+        assertEquals("ERR the node stopped: out of memory: planned", stopped.getMessage());
+    }
+
+    @Test
     void whoWaitsForTheEntryUnderWayWhenTheNodeEndsIsToldThatNothingWasDone() throws Exception {
         CountDownLatch underWay = new CountDownLatch(1);
         CountDownLatch sent = new CountDownLatch(1);
