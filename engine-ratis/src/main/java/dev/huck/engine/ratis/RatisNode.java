@@ -258,7 +258,7 @@ final class RatisNode extends ServingNode {
                 .join());
         host.transport().stopClients();
         long end = System.nanoTime() + options.electionTimeoutMax().toNanos();
-        while (!replication.isIdle() && System.nanoTime() - end < 0) {
+        while ((!replication.isIdle() || machine.owesReceipts()) && System.nanoTime() - end < 0) {
             LockSupport.parkNanos(LOOK_NANOS);
         }
     }

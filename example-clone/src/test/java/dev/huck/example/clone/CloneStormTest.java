@@ -92,7 +92,8 @@ class CloneStormTest {
 
     @Test
     void listsWithTransactionsAndWaitingPopsAreLinearizable() {
-        lists(CloneMachine::new)
+        // A pop that is put back after its client has got it is not.
+        lists(() -> redelivering(0))
                 .seeds(SEEDS)
                 .from(Long.getLong("huck.storm.from", 1))
                 .run();
@@ -100,12 +101,12 @@ class CloneStormTest {
 
     @Test
     void nothingIsTakenForAClientThatHasLeft() {
-        assertNothingIsLost(leaving(CloneMachine::new, false));
+        assertNothingIsLost(leaving(() -> redelivering(0), false));
     }
 
     @Test
     void whatIsTakenBeforeTheLeaderHearsThatAClientHasLeftIsPutBack() {
-        assertNothingIsLost(onABadNetwork(leaving(CloneMachine::new, true)));
+        assertNothingIsLost(onABadNetwork(leaving(() -> redelivering(0), true)));
     }
 
     @Test
@@ -116,7 +117,7 @@ class CloneStormTest {
     @Test
     void withoutRedeliveryAnElementThatIsLostWithANodeIsFound() {
         StormFailure found = assertThrows(
-                StormFailure.class, leaving(CloneMachine::new, true).seeds(200)::run);
+                StormFailure.class, leaving(() -> redelivering(0), true).seeds(200)::run);
         assertTrue(found.getMessage().contains("taken for a client that had left"), found.getMessage());
     }
 

@@ -36,16 +36,21 @@ class PutBackTest {
         node.line("PEXPIRE list 500");
         node.line("PEXPIRE set 700");
         List<Result> before = contents();
-        node.line(pop);
-        assertNotEquals(before, contents());
-        node.putBack();
-        assertEquals(before, contents());
+        for (int millis : List.of(0, 30_000)) {
+            node.line("config-set redeliver-after " + millis);
+            node.line(pop);
+            assertNotEquals(before, contents());
+            node.putBack();
+            assertEquals(before, contents());
+        }
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"BLMPOP 0 1 list LEFT COUNT 9", "BLMPOP 0 1 list RIGHT COUNT 9", "BZMPOP 0 1 set MIN COUNT 9"})
     void muchIsPutBackInParts(String pop) {
+        node.line(
+                "config-set redeliver-after 0"); // Otherwise the cluster has the elements, and one command names them.
         for (int i = 0; i < 10; i++) {
             node.send("RPUSH", "list", i + "x".repeat(100_000));
             node.send("ZADD", "set", i, i + "x".repeat(100_000));
@@ -96,6 +101,7 @@ class PutBackTest {
 
     @Test
     void valueOfAnotherTypeStays() {
+        node.line("config-set redeliver-after 0");
         node.line("RPUSH list a");
         node.line("BLPOP list 0");
         node.line("SET list text");

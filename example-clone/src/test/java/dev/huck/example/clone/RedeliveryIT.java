@@ -23,12 +23,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Workers at three nodes with {@code redeliver-after}. */
 @Timeout(180)
 @Tag("long")
 class RedeliveryIT {
-    private static final int JOBS = 20_000;
+    private static final int JOBS = 100_000;
     private static final int WORKERS = 8;
 
     @TempDir
@@ -47,20 +49,8 @@ class RedeliveryIT {
         try (ClusterProcesses cluster = ClusterProcesses.steady(folder)) {
             NodeProcess leader = cluster.grow(3).awaitLeader();
             NodeProcess follower = cluster.others(leader).get(0);
-            await(
-                    "the setting",
-                    () -> "OK".equals(leader.ask("CONFIG", "SET", "redeliver-after", 10_000)) ? true : null);
-            List<Object> push = new ArrayList<>(List.of("RPUSH", "jobs"));
-            for (int job = 0; job < JOBS; job++) {
-                push.add(job);
-            }
-            assertEquals((long) JOBS, leader.ask(push.toArray()));
-
-            List<Future<?>> workers = new ArrayList<>();
-            for (int i = 0; i < WORKERS; i++) {
-                workers.add(threads.submit(() -> work(leader)));
-            }
-            await("the first jobs", () -> received.size() > 500 ? true : null);
+            UnsentReplyIT.redeliverAfter(leader, 10_000);
+            List<Future<?>> workers = startWork(leader, leader);
             leader.kill();
             for (Future<?> worker : workers) {
                 worker.get();
@@ -73,6 +63,42 @@ class RedeliveryIT {
             System.out.printf("%d of %d jobs were given out twice%n", received.size() - distinct.size(), JOBS);
             assertEquals(JOBS, distinct.size());
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"forward, true", "forward, false", "try, true"})
+    void noJobIsGivenOutTwiceWhenTheWorkersNodeIsStopped(String redirect, boolean atLeader) throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.steady(folder, "--redirect", redirect)) {
+            NodeProcess leader = cluster.grow(3).awaitLeader();
+            NodeProcess stopped = atLeader ? leader : cluster.others(leader).get(0);
+            UnsentReplyIT.redeliverAfter(leader, 3_600_000);
+            List<Future<?>> workers = startWork(leader, stopped);
+            assertEquals(0, stopped.terminate(), stopped.complained());
+            for (Future<?> worker : workers) {
+                worker.get();
+            }
+            assertTrue(received.size() < JOBS, "the node was stopped too late");
+
+            NodeProcess next = cluster.awaitLeader(cluster.alive());
+            UnsentReplyIT.redeliverAfter(next, 1000);
+            await("the rest", () -> takeAll(next));
+            assertEquals(JOBS, new HashSet<>(received).size());
+            assertEquals(JOBS, received.size());
+        }
+    }
+
+    private List<Future<?>> startWork(NodeProcess leader, NodeProcess ofWorkers) throws Exception {
+        List<Object> push = new ArrayList<>(List.of("RPUSH", "jobs"));
+        for (int job = 0; job < JOBS; job++) {
+            push.add(job);
+        }
+        assertEquals((long) JOBS, leader.ask(push.toArray()));
+        List<Future<?>> workers = new ArrayList<>();
+        for (int i = 0; i < WORKERS; i++) {
+            workers.add(threads.submit(() -> work(ofWorkers)));
+        }
+        await("the first jobs", () -> received.size() > 500 ? true : null);
+        return workers;
     }
 
     /** Until its node dies. */

@@ -93,7 +93,18 @@ class RedeliveryTest {
     }
 
     @Test
-    void nothingComesBackWithoutTheSetting() {
+    void popComesBackAfterHalfAMinuteByDefault() {
+        node = new DirectNode(new CloneMachine());
+        node.line("RPUSH list a");
+        node.line("BLPOP list 0");
+        pass(29_000);
+        assertEquals(new Result.Int(0), node.line("LLEN list"));
+        pass(1001);
+        assertEquals(new Result.Int(1), node.line("LLEN list"));
+    }
+
+    @Test
+    void nothingComesBackIfItIsTurnedOff() {
         node.line("config-set redeliver-after 0");
         node.line("BLPOP list 0");
         pass(5001);

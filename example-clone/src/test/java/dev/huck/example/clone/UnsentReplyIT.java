@@ -9,6 +9,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,18 @@ class UnsentReplyIT {
             cluster.awaitLeader(cluster.alive());
             assertEquals(0L, other.insist("LLEN", "jobs"));
             redeliverAfter(other, 1000);
+            awaitJob(other);
+        }
+    }
+
+    @Test
+    void elementComesBackByDefaultWhenTheLeaderDies() throws Exception {
+        try (ClusterProcesses cluster = cluster()) {
+            NodeProcess leader = cluster.grow(3).awaitLeader();
+            NodeProcess other = cluster.others(leader).get(0);
+            assertEquals(1L, other.insist("RPUSH", "jobs", JOB));
+            killDuringPop(leader);
+            cluster.awaitLeader(cluster.alive());
             awaitJob(other);
         }
     }

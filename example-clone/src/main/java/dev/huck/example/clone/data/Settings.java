@@ -37,7 +37,7 @@ public record Settings(
     public static final String REDELIVER_AFTER = "redeliver-after";
 
     /** Redis looks at 5 keys, but remembers good candidates. */
-    public static final Settings DEFAULT = new Settings("", 0, Policy.NOEVICTION, 10, 100, 0, 0);
+    public static final Settings DEFAULT = new Settings("", 0, Policy.NOEVICTION, 10, 100, 0, 30_000);
 
     private static final int MOST_SAMPLES = 64;
     /** A shorter time would be over before a healthy node has confirmed a pop, and was probably meant in seconds. */

@@ -22,8 +22,9 @@ public interface RemoteClient {
      *
      * @param command the command, as it is to be written
      * @param origin by which the client's node recognizes it in the log; null for none
+     * @param rank see {@link Request#rank}
      */
-    void submitRouted(Command command, @Nullable Origin origin);
+    void submitRouted(Command command, @Nullable Origin origin, long rank);
 
     /** Ends the batch. */
     void flush();

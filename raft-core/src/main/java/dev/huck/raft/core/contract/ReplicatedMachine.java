@@ -149,6 +149,9 @@ public interface ReplicatedMachine {
      */
     RemoteClient connect(RemoteConnection connection, long term);
 
+    /** @return whether it has yet to confirm replies that clients got; a node that stops waits for that */
+    boolean owesReceipts();
+
     /**
      * Closes after the work handed over so far. Commands without an answer by then get none.
      *

@@ -54,6 +54,11 @@ public interface Replicator {
         return false;
     }
 
+    /** @return true if a write can be forwarded to the leader, which is another node, whether or not clients' writes are */
+    default boolean canForward() {
+        return forwards();
+    }
+
     /**
      * How long a client's command should wait for a leader to be elected.
      *
@@ -79,6 +84,14 @@ public interface Replicator {
      * @param index the last one
      */
     void applied(long index);
+
+    /**
+     * The machine is applying the first entry of a term, which ends the commands that wait for others.
+     *
+     * @param term the term
+     * @param ranks the {@linkplain Request#rank ranks} with which their nodes will send them again
+     */
+    default void released(long term, List<Long> ranks) {}
 
     /**
      * The machine failed and its state is suspect. It applies nothing until {@link #machineRestarted}.

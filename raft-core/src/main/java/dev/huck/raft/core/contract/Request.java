@@ -7,6 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A client's command on its way through the {@link Replicator}, as far as that needs to know it. */
 public interface Request {
+    /** The {@link #rank} of a command that can't wait for others. */
+    long NO_RANK = 0;
+
+    /** The {@link #rank} of one that can, and has not done so yet. */
+    long LAST_RANK = Long.MAX_VALUE;
 
     /** @return whether it is written to the log; else it is a read */
     boolean isWrite();
@@ -34,6 +39,11 @@ public interface Request {
     /** @return by which the node of its client recognizes a forwarded write in the log; null if it can't */
     default @Nullable Origin origin() {
         return null;
+    }
+
+    /** @return for a write that has waited for others under an earlier leader, its place in the log then ({@code CommandId.packed}) */
+    default long rank() {
+        return NO_RANK;
     }
 
     /** @return whether it is forwarded to the leader, which is another node */

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,12 +35,21 @@ public final class Receipts {
     /** A command that the leader has refused never runs here, so the oldest are forgotten. */
     private static final int MOST_RELAYED = 1 << 15;
 
+    /** By then a reply has usually left the process, and this node has run its command. Neither may ever happen. */
+    private static final long COMING_NANOS = 200_000_000L;
+
     private final Stage stage;
+    private final LongSupplier clock;
     private final Supplier<Client> clients;
     /** Of commands that the leader has answered before they ran here: by their place in the log if they wait, else by origin. */
     private final Map<Object, Receipt> relayed = new LinkedHashMap<>();
 
     private List<Receipt> gathered = new ArrayList<>();
+
+    /** How many are complete, and neither applied nor given up. Thread-safe. */
+    private final AtomicInteger open = new AtomicInteger();
+    /** Until when another may become complete. Thread-safe. */
+    private volatile long comingUntil;
 
     /** What is known of one command. */
     public static final class Receipt {
@@ -51,10 +62,13 @@ public final class Receipts {
      * Creates the object.
      *
      * @param stage the machine stage
+     * @param clock monotonic, in nanoseconds
      * @param clients opens a client with all rights
      */
-    public Receipts(Stage stage, Supplier<Client> clients) {
+    public Receipts(Stage stage, LongSupplier clock, Supplier<Client> clients) {
         this.stage = stage;
+        this.clock = clock;
+        this.comingUntil = clock.getAsLong();
         this.clients = clients;
     }
 
@@ -105,6 +119,16 @@ public final class Receipts {
         sendIfComplete(receipt);
     }
 
+    /** A reply that needs a receipt has been written to its connection. */
+    public void expectOne() {
+        comingUntil = clock.getAsLong() + COMING_NANOS;
+    }
+
+    /** Whether a node that stops now would leave one unsent. Thread-safe. */
+    public boolean areOwed() {
+        return clock.getAsLong() - comingUntil < 0 || open.get() > 0;
+    }
+
     /** A command's reply has left the process. */
     public void delivered(Receipt receipt) {
         receipt.isDelivered = true;
@@ -113,11 +137,16 @@ public final class Receipts {
 
     private void sendIfComplete(Receipt receipt) {
         if (receipt.isDelivered && receipt.write != null) {
-            if (gathered.isEmpty()) {
-                stage.schedule(GATHER_NANOS, this::sendGathered);
-            }
-            gathered.add(receipt);
+            open.incrementAndGet();
+            gather(receipt);
         }
+    }
+
+    private void gather(Receipt receipt) {
+        if (gathered.isEmpty()) {
+            stage.schedule(GATHER_NANOS, this::sendGathered);
+        }
+        gathered.add(receipt);
     }
 
     private void sendGathered() {
@@ -133,7 +162,9 @@ public final class Receipts {
         Command write = Objects.requireNonNull(receipt.write);
         return client.ask(write)
                 .thenAccept(answer -> {
-                    if (answer.outcome() != Outcome.ANSWERED) {
+                    if (answer.outcome() == Outcome.ANSWERED) {
+                        open.decrementAndGet();
+                    } else {
                         stage.schedule(
                                 RETRY_NANOS,
                                 () -> failed(receipt, write, answer.result().toString()));
@@ -144,8 +175,9 @@ public final class Receipts {
 
     private void failed(Receipt receipt, Command write, String why) {
         if (++receipt.failures < ATTEMPTS) {
-            sendIfComplete(receipt);
+            gather(receipt);
         } else {
+            open.decrementAndGet();
             LOG.warn(
                     "what a client was given may be given out again, as {} has failed: {};"
                             + " check that this node can reach a leader, and whether that work was done twice",

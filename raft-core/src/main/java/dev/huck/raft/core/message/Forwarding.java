@@ -57,9 +57,10 @@ public sealed interface Forwarding extends PeerMessage {
      * @param consistency the consistency of a read, as its place in {@code LOW, MEDIUM, HIGH}; -1 for a write
      * @param detail of a read, the entry that the state must have applied before; of a write, the number by which the follower
      *     recognizes it in the log ({@code Origin}), or 0
+     * @param rank of a write that may wait for others ({@code Request.rank}), from protocol 3 on; else 0
      * @param command the command
      */
-    record Item(long connection, int consistency, long detail, Command command) {}
+    record Item(long connection, int consistency, long detail, long rank, Command command) {}
 
     /**
      * Commands, in the order in which they have to take effect.

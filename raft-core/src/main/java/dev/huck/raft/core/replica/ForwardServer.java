@@ -320,7 +320,7 @@ final class ForwardServer {
             remote.places.add(place++);
             if (item.consistency() < 0) {
                 Origin origin = item.detail() == 0 ? null : new Origin(link.peer, item.detail());
-                remote.client.submitRouted(item.command(), origin);
+                remote.client.submitRouted(item.command(), origin, item.rank());
             } else {
                 Consistency level = LEVELS.get(item.consistency());
                 remote.client.submit(item.command(), new ReadOptions(level, null, item.detail()));

@@ -287,13 +287,14 @@ final class Forwarder {
         }
     }
 
-    private static Item item(Request request) {
+    private Item item(Request request) {
         Command command = Objects.requireNonNull(request.takeOutgoing());
         Origin origin = request.origin();
         return new Item(
                 request.connection(),
                 request.consistency() == null ? -1 : ForwardServer.LEVELS.indexOf(request.consistency()),
                 origin == null ? request.minIndex() : origin.number(),
+                origin == null || raft.configuration().protocol() < 3 ? Request.NO_RANK : request.rank(),
                 command);
     }
 

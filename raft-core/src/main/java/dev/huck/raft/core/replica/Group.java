@@ -31,6 +31,7 @@ import dev.huck.raft.core.peers.Arrivals;
 import dev.huck.raft.core.peers.Incarnations;
 import dev.huck.raft.core.peers.Peers;
 import dev.huck.raft.core.peers.Places;
+import dev.huck.raft.core.proposals.Patience;
 import dev.huck.raft.core.storage.NodeFile;
 import dev.huck.raft.core.storage.NodeRecord;
 import dev.huck.raft.core.storage.SnapshotFiles;

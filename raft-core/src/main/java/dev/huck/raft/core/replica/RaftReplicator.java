@@ -57,7 +57,12 @@ final class RaftReplicator implements Replicator {
 
     @Override
     public boolean forwards() {
-        return group.host.options().forward() && loop.view().role() != Role.LEADER;
+        return group.host.options().forward() && canForward();
+    }
+
+    @Override
+    public boolean canForward() {
+        return !leads();
     }
 
     @Override
@@ -83,6 +88,11 @@ final class RaftReplicator implements Replicator {
     @Override
     public void applied(long index) {
         group.mailbox.post(new Event.Applied(index));
+    }
+
+    @Override
+    public void released(long term, List<Long> ranks) {
+        group.mailbox.post((Runnable) () -> group.requests.released(term, ranks));
     }
 
     @Override

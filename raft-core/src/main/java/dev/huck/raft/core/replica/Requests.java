@@ -4,6 +4,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Redirect;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
@@ -20,6 +21,10 @@ import dev.huck.raft.core.env.Environment;
 import dev.huck.raft.core.env.Stage;
 import dev.huck.raft.core.host.Host;
 import dev.huck.raft.core.message.Forwarding;
+import dev.huck.raft.core.proposals.GroupCommit;
+import dev.huck.raft.core.proposals.LongEntries;
+import dev.huck.raft.core.proposals.Patience;
+import dev.huck.raft.core.proposals.Requeue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -60,6 +65,7 @@ public final class Requests {
     private final Pending pending = new Pending();
     private final GroupCommit group;
     private final LongEntries longEntries;
+    private final Requeue requeue = new Requeue();
     /** Requests that wait to be sent together, and since when the first one has waited. */
     private List<Request> writes = new ArrayList<>();
 
@@ -119,20 +125,58 @@ public final class Requests {
         if (writes.isEmpty()) {
             writesSince = environment.nanoTime();
         }
+        lookAfterRequeue();
         for (Request request : requests) {
             if (request.isForwarded()) {
                 forwarder.add(request);
             } else if (request.isWrite()) {
-                writes.add(request);
-                writesBytes += command(request).encodedLength();
+                if (requeue.isOvertakenBy(request)) {
+                    endRequeue();
+                }
+                if (!requeue.takes(request)) {
+                    addWrite(request);
+                }
             } else {
                 reads.add(request);
             }
         }
     }
 
+    private void addWrite(Request write) {
+        writes.add(write);
+        writesBytes += command(write).encodedLength();
+    }
+
+    /** The first entry of a term has ended the commands with these ranks, which waited for others. */
+    void released(long term, List<Long> ranks) {
+        lookAfterRequeue();
+        requeue.released(term, ranks);
+    }
+
+    private void lookAfterRequeue() {
+        long leadsIn = raft.role() == Role.LEADER ? raft.term() : 0;
+        long now = environment.nanoTime();
+        if (requeue.isDue(leadsIn, now)) {
+            endRequeue();
+        }
+        // With another redirect, clients get an error instead, and nothing comes back.
+        if (leadsIn != 0 && !requeue.hasBegun(leadsIn) && options.redirect() == Redirect.FORWARD) {
+            long patience = raft.configuration().settings().electionMinNanos();
+            requeue.begin(leadsIn, now + patience);
+            stage.schedule(patience, () -> turns.accept(() -> {}));
+        }
+    }
+
+    private void endRequeue() {
+        if (writes.isEmpty()) {
+            writesSince = environment.nanoTime();
+        }
+        requeue.end().forEach(this::addWrite);
+    }
+
     /** Passes waiting requests to the core, in as few entries and rounds as possible. */
     void admit() {
+        lookAfterRequeue();
         long now = environment.nanoTime();
         group.look(writes.size(), now);
         if (writes.isEmpty() && reads.isEmpty() && forwarder.isEmpty()) {
@@ -408,7 +452,7 @@ public final class Requests {
     }
 
     boolean isIdle() {
-        return pending.isEmpty() && forwarder.isEmpty() && writes.isEmpty();
+        return pending.isEmpty() && forwarder.isEmpty() && writes.isEmpty() && requeue.isEmpty();
     }
 
     /** Bytes of forwarded commands in flight to the leader, without the newest one. */
@@ -420,6 +464,7 @@ public final class Requests {
         stopped = true;
         forwarder.stop(STOPPING);
         longEntries.stop();
+        endRequeue();
         fail(writes, STOPPING);
         writes = new ArrayList<>();
         fail(reads, "CLUSTERDOWN the node is stopping; nothing was read");

@@ -124,7 +124,7 @@ final class Shutdown {
 
     private void drain(long until, Runnable then) {
         // It may have been elected again meanwhile. Commands may also be on other stages, and wait there for a leader.
-        boolean idle = !handsOver() && isIdle.getAsBoolean() && !clients.areWaiting();
+        boolean idle = !handsOver() && isIdle.getAsBoolean() && !clients.areWaiting() && !machine.owesReceipts();
         if (idle || environment.nanoTime() - until > 0) {
             stage.execute(then);
         } else {

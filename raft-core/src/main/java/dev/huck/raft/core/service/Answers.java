@@ -454,6 +454,7 @@ public final class Answers {
     void written(Operation operation) {
         Receipts.Receipt receipt = operation.receipt;
         if (receipt != null && !operation.isOrphan) {
+            receipts.expectOne();
             operation.replies.whenSent(() -> stage.accept(() -> receipts.delivered(receipt)));
         }
     }

@@ -324,10 +324,10 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
     }
 
     @Override
-    public void submitRouted(Command command, @Nullable Origin origin) {
+    public void submitRouted(Command command, @Nullable Origin origin, long rank) {
         if (!pipeline.isClosed()) {
             taken++;
-            router.writeRouted(command, origin);
+            router.writeRouted(command, origin, rank);
         }
     }
 

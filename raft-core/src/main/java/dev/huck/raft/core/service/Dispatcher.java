@@ -112,7 +112,7 @@ final class Dispatcher implements ForwardedWrites.Outcome {
                     break;
                 }
                 boolean read = next.kind == Kind.READ;
-                boolean forward = replicator.forwards() && !(read && isServedHere(next));
+                boolean forward = replies.isForwardedBy(replicator) && !(read && isServedHere(next));
                 if (forward && next.readsBefore > replies.readsSettled) {
                     break;
                 }

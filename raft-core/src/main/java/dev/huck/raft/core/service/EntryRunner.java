@@ -72,9 +72,9 @@ final class EntryRunner {
             }
             return;
         }
-        if (entry.term() != state.term() && !state.waiting().isEmpty()) {
-            answers.waiting()
-                    .releaseAll(entry.index()); // Another node leads, and does not know whose clients are still there.
+        if (entry.term() != state.term()) {
+            // Another node leads, and does not know whose clients are still there.
+            answers.waiting().releaseAll(entry.index(), entry.term());
         }
         try {
             switch (type(entry)) {

@@ -72,8 +72,10 @@ final class ForwardedWrites {
 
     /** Gives a write an origin, if all members can read that. Returns whether it has one now. */
     boolean mark(Operation operation) {
-        boolean isMarked =
-                operation.kind == Kind.WRITE && !state.configuration().members().isEmpty() && state.allWait();
+        // A node that has just joined does not know the members yet, but has to confirm what it passes on.
+        // If one of them turns out to be older, that counts as a gap.
+        boolean isNeeded = !state.configuration().members().isEmpty() || (operation.forward && operation.holdsBack);
+        boolean isMarked = operation.kind == Kind.WRITE && isNeeded && state.allWait();
         if (isMarked) {
             operation.origin = new Origin(store, ++number);
         }

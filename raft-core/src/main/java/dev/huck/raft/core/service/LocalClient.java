@@ -80,6 +80,13 @@ public final class LocalClient implements Client {
         return new LocalClient(context, machines, "engine", false, null);
     }
 
+    /** The same for writes that only this node can make: they are forwarded even if clients are redirected. */
+    static LocalClient toLeader(ClientContext context, MachineRunner machines) {
+        LocalClient client = ofEngine(context, machines);
+        client.commands.replies().alwaysForward();
+        return client;
+    }
+
     /** Lets its commands wait a while if no leader is known. */
     void waitForLeaders() {
         commands.replies().waitForLeaders();

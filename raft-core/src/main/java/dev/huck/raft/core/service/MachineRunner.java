@@ -62,6 +62,7 @@ public final class MachineRunner implements ReplicatedMachine {
     private final Mailbox<Runnable> inbox;
     private final MachineState state;
     private final Answers answers;
+    private final Receipts receipts;
     private final Dispatcher dispatcher;
     private final SnapshotTaker snapshots;
     private final Agreement agreement;
@@ -137,7 +138,7 @@ public final class MachineRunner implements ReplicatedMachine {
                 options.forward(),
                 () -> LocalClient.ofEngine(shared, this));
         state.proposeTo(new Proposals(stage, state, () -> LocalClient.ofEngine(shared, this))::add);
-        Receipts receipts = new Receipts(stage, () -> LocalClient.ofEngine(shared, this));
+        this.receipts = new Receipts(stage, env::nanoTime, () -> LocalClient.toLeader(shared, this));
         this.answers = new Answers(
                 state,
                 replicator,
@@ -152,7 +153,7 @@ public final class MachineRunner implements ReplicatedMachine {
                 mail.self());
         this.dispatcher = answers.dispatcher();
         this.preparations = new Preparations(env, shared, this);
-        this.putBacks = new PutBacks(stage, () -> LocalClient.ofEngine(shared, this));
+        this.putBacks = new PutBacks(stage, () -> LocalClient.toLeader(shared, this));
         Writes writes = new Writes(commands, answers, putBacks, receipts);
         Wakeups wakeups = new Wakeups(state, writes, answers.waiting(), subscriptions);
         this.rebuild = new Rebuild(stage, inbox::post, state, pass, replicator, this::changed, this::replaced);
@@ -446,6 +447,11 @@ public final class MachineRunner implements ReplicatedMachine {
     /** Processes a connection whose queue has changed. */
     void wake(ReplyQueue replies) {
         inbox.post(() -> answers.touch(replies));
+    }
+
+    @Override
+    public boolean owesReceipts() {
+        return receipts.areOwed();
     }
 
     @Override

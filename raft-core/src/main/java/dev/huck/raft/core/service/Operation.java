@@ -119,6 +119,9 @@ public final class Operation implements Request {
     @Nullable
     Origin origin;
 
+    /** Set before it is queued, and by the machine stage before it is sent again. */
+    long rank = NO_RANK;
+
     /** Machine stage: what {@link ForwardedWrites} had seen when it was sent. */
     long sentIn;
 
@@ -294,6 +297,11 @@ public final class Operation implements Request {
     @Override
     public @Nullable Origin origin() {
         return origin;
+    }
+
+    @Override
+    public long rank() {
+        return rank;
     }
 
     @Override

@@ -192,7 +192,7 @@ final class Pipeline {
             int order = replies.returned();
             boolean held = holds || replies.hasDeparting();
             holds = false;
-            if (replies.term == 0 && (held || replicator.forwards() || mustWaitForLeader())) {
+            if (replies.term == 0 && (held || replies.isForwardedBy(replicator) || mustWaitForLeader())) {
                 replies.willDepart(toReplicator.size());
                 machines.depart(replies, toReplicator);
             } else {

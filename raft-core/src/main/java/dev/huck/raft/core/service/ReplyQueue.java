@@ -3,6 +3,7 @@ package dev.huck.raft.core.service;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.contract.RemoteConnection;
+import dev.huck.raft.core.contract.Replicator;
 import dev.huck.raft.core.host.Flow;
 import dev.huck.raft.core.reply.Faults;
 import dev.huck.raft.core.reply.RecordedReply;
@@ -50,6 +51,8 @@ public final class ReplyQueue {
     private final AtomicInteger returned = new AtomicInteger();
     /** Thread-safe. */
     private volatile boolean waitsForLeaders;
+    /** Thread-safe. */
+    private volatile boolean alwaysForwards;
     /** Thread-safe; set by the machine stage. */
     private volatile boolean subscribes;
     /** Thread-safe; set by the machine stage: its command that waits for others. */
@@ -152,6 +155,16 @@ public final class ReplyQueue {
 
     boolean waitsForLeaders() {
         return waitsForLeaders;
+    }
+
+    /** From now on, its commands are forwarded to the leader even if those of others are not. */
+    void alwaysForward() {
+        alwaysForwards = true;
+    }
+
+    /** Whether its commands go to another node at the moment. */
+    boolean isForwardedBy(Replicator replicator) {
+        return alwaysForwards ? replicator.canForward() : replicator.forwards();
     }
 
     /** Whether it subscribes to channels, after which RESP2 has no room for most replies. */

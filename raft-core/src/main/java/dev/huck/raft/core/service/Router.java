@@ -80,11 +80,12 @@ final class Router {
     }
 
     /** Takes a command that another node has found to be a write. */
-    void writeRouted(Command command, @Nullable Origin origin) {
+    void writeRouted(Command command, @Nullable Origin origin, long rank) {
         routing.reset();
         Operation write = Operation.write(replies, command, routing);
         write.responder = ReplicatedPass.OWN_RESPONDER;
         write.origin = origin;
+        write.rank = rank;
         pipeline.forReplicator(write, command);
     }
 
@@ -117,6 +118,7 @@ final class Router {
         switch (routing.call()) {
             case WRITE -> {
                 Operation write = Operation.write(replies, whole, routing);
+                write.rank = routing.mayWait() ? Operation.LAST_RANK : Operation.NO_RANK;
                 pipeline.holdBack(write, routing.mayWait());
                 pipeline.forReplicator(write, whole);
             }

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.service;
 
 import dev.huck.raft.core.contract.Replicator;
+import dev.huck.raft.core.contract.Request;
 import dev.huck.raft.core.entry.Origin;
 import dev.huck.raft.core.env.Environment;
 import dev.huck.raft.core.env.Stage;
@@ -190,6 +191,7 @@ final class WaitingWrites {
     /** A write that was released is about to be sent again. */
     void startsAgain(Operation write) {
         endsAtLeader(write);
+        write.rank = write.waiting == null ? write.rank : rank(write.waiting);
         write.isReleased = false;
         write.waitsAtLeader = false;
         write.waiting = null;
@@ -244,11 +246,24 @@ final class WaitingWrites {
      * Another node leads from an entry on: commands that wait have done nothing, and end. This is seen again when the machine is
      * rebuilt, which must not end later ones.
      */
-    void releaseAll(long index) {
+    void releaseAll(long index, long term) {
+        replicator.released(
+                term,
+                state.waiting().capture().stream()
+                        .filter(command -> !command.note().hasRemaining())
+                        .map(command -> rank(command.id()))
+                        .toList());
+        if (state.waiting().isEmpty()) {
+            return;
+        }
         Set<CommandId> withNotes = Stream.concat(here.keySet().stream(), atLeader.keySet().stream())
                 .filter(this::hasNote)
                 .collect(Collectors.toSet());
         release(index, write -> (withNotes.contains(write.waiting) ? failing(NOTE_IS_LOST) : released).accept(write));
+    }
+
+    private static long rank(CommandId id) {
+        return id.packed() == 0 ? Request.LAST_RANK : id.packed();
     }
 
     private boolean hasNote(CommandId id) {

@@ -30,6 +30,9 @@ final class ForwardingCodec {
 
     private static final int ANSWER_HEADER = 8 + 8 + 4;
 
+    /** In place of the consistency: a write whose rank follows its detail. */
+    private static final byte RANKED = -2;
+
     private ForwardingCodec() {}
 
     static void write(FrameWriter out, Open m) {
@@ -51,8 +54,11 @@ final class ForwardingCodec {
         out.i32(m.items().size());
         for (Item item : m.items()) {
             out.i64(item.connection());
-            out.i8(item.consistency());
+            out.i8(item.rank() == 0 ? item.consistency() : RANKED);
             out.i64(item.detail());
+            if (item.rank() != 0) {
+                out.i64(item.rank());
+            }
             out.command(item.command());
         }
     }
@@ -125,10 +131,14 @@ final class ForwardingCodec {
             long connection = in.i64();
             byte consistency = in.i8();
             long detail = in.i64();
-            if (consistency < -1 || consistency > 2 || detail < 0) {
+            if (consistency < RANKED || consistency > 2 || detail < 0) {
                 throw new FrameException("nonsense: a read at consistency " + consistency + " from index " + detail);
             }
-            items.add(new Item(connection, consistency, detail, command(in.bytes())));
+            long rank = consistency == RANKED ? in.i64() : 0;
+            if (consistency == RANKED && rank <= 0) {
+                throw new FrameException("nonsense: a write of rank " + rank);
+            }
+            items.add(new Item(connection, Math.max(consistency, -1), detail, rank, command(in.bytes())));
         }
         return items;
     }

@@ -101,6 +101,8 @@ final class MessageCodec {
         boolean three = message instanceof Introduction
                 || message instanceof Confirm
                 || (message instanceof JoinRequest request && !request.basis().equals(LogPosition.START))
+                || (message instanceof Forwarding.Commands commands
+                        && commands.items().stream().anyMatch(item -> item.rank() != 0))
                 || message instanceof Forwarding.Left
                 || message instanceof Forwarding.Expected
                 || (message instanceof RollCall.Question question && question.detailed())

@@ -55,7 +55,8 @@ class LayersTest {
             forming: cluster entry env message peers storage
             watch: check cluster consensus contract env host message peers storage
             members: cluster consensus contract env message peers watch
-            replica: boot cluster consensus contract entry env forming host members message peers reply storage watch wire
+            proposals: cluster consensus contract entry env
+            replica: boot cluster consensus contract entry env forming host members message peers proposals reply storage watch wire
             offline: boot cluster consensus entry env host session storage
             node: boot check commands consensus contract env host machine offline peers replica service session storage
             """;

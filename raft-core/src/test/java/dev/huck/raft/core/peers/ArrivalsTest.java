@@ -32,7 +32,7 @@ class ArrivalsTest {
     private static final PeerMessage PIECE =
             new Message.InstallSnapshot(7, 1, 1, 7, 1, 1, new LogPosition(9, 1), 9, 0, new byte[9]);
     private static final PeerMessage COMMANDS =
-            new Forwarding.Commands(7, 1, 1, 0, List.of(new Forwarding.Item(1, -1, 0, Command.of("inc"))));
+            new Forwarding.Commands(7, 1, 1, 0, List.of(new Forwarding.Item(1, -1, 0, 0, Command.of("inc"))));
     private static final PeerMessage ANSWERS =
             new Forwarding.Answers(7, 1, 1, List.of(new Forwarding.Answer(0, 0, new byte[9])));
     private static final List<PeerMessage> SMALL = List.of(

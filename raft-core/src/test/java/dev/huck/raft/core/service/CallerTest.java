@@ -100,7 +100,7 @@ final class CallerTest {
     void theLeaderDoesNotAskAgainWhoSentAForwardedCommand() {
         Far far = new Far();
         RemoteClient client = shell.machines.connect(far, 1);
-        client.submitRouted(Command.of("inc"), null);
+        client.submitRouted(Command.of("inc"), null, 0);
         client.flush();
         shell.commitAll();
         shell.stage.run();

@@ -1,6 +1,7 @@
 package dev.huck.raft.core.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
@@ -158,6 +159,33 @@ class ReceiptTest extends WithPops {
             shell.commitForwarded(pop);
         }
         assertLeft("[receipt]");
+    }
+
+    @Test
+    void followerSendsItAlthoughItDidNotKnowTheMembersYet() {
+        shell.loop.forwards = true;
+        shell.connect().send("pop 0");
+        shell.stage.run();
+        Operation pop = shell.loop.take();
+        Command command = pop.command;
+        relay(pop, reply -> reply.text("registered"));
+        pop.command = command;
+        shell.configure(3);
+        shell.commit("push registered");
+        shell.commitForwarded(pop);
+        assertLeft("[receipt]");
+    }
+
+    @Test
+    void isOwedUntilItIsApplied() {
+        assertFalse(shell.machines.owesReceipts());
+        served();
+        assertTrue(shell.machines.owesReceipts());
+        settle();
+        settle();
+        assertTrue(shell.machines.owesReceipts());
+        assertLeft("[receipt]");
+        assertFalse(shell.machines.owesReceipts());
     }
 
     @Test

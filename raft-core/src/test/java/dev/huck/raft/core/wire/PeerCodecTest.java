@@ -113,6 +113,8 @@ class PeerCodecTest {
                     || message instanceof Confirm
                     || (message instanceof JoinRequest request
                             && !request.basis().equals(LogPosition.START))
+                    || (message instanceof Forwarding.Commands commands
+                            && commands.items().get(0).rank() != 0)
                     || message instanceof Forwarding.Left
                     || message instanceof Forwarding.Expected
                     || (message instanceof RollCall.Question question && question.detailed())

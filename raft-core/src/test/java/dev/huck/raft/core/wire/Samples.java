@@ -92,7 +92,9 @@ final class Samples {
                 new Forwarding.Open(1, -2, 3, 4),
                 new Forwarding.Opened(1, -2, 3, 4),
                 new Forwarding.Commands(
-                        1, -2, 3, 4, List.of(new Forwarding.Item(5, -1, 6, Command.of("set", "a", "b")))),
+                        1, -2, 3, 4, List.of(new Forwarding.Item(5, -1, 6, 0, Command.of("set", "a", "b")))),
+                new Forwarding.Commands(
+                        1, -2, 3, 4, List.of(new Forwarding.Item(5, -1, 6, 7, Command.of("blpop", "a", "0")))),
                 new Forwarding.Answers(1, -2, 3, List.of(new Forwarding.Answer(4, 5, utf8("a reply")))),
                 new Forwarding.Closed(1, -2, 3, 4),
                 new Forwarding.Left(1, -2, 3, 4),

@@ -1,4 +1,4 @@
-package dev.huck.raft.core.replica;
+package dev.huck.raft.core.proposals;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.core.contract.Request;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Encodes long entries on another stage, one at a time, and compresses them if wanted. Allocating hundreds of megabytes can
  * take most of an election timeout, and the loop could send no heartbeats meanwhile. Loop stage only.
  */
-final class LongEntries {
+public final class LongEntries {
     private final Supplier<Stage> stages;
     private final Consumer<Runnable> turns;
     private final Runnable admit;
@@ -37,14 +37,14 @@ final class LongEntries {
      * @param turns runs a task on the loop stage
      * @param admit called when an entry is ready, and has to {@link #take} it; otherwise it is discarded
      */
-    LongEntries(Supplier<Stage> stages, Consumer<Runnable> turns, Runnable admit) {
+    public LongEntries(Supplier<Stage> stages, Consumer<Runnable> turns, Runnable admit) {
         this.stages = stages;
         this.turns = turns;
         this.admit = admit;
     }
 
     /** Returns the writes whose entry is being encoded; none if there is no such entry. */
-    List<Request> begun() {
+    public List<Request> begun() {
         return begun;
     }
 
@@ -52,7 +52,7 @@ final class LongEntries {
      * Returns the entry of these writes, without stamp and seed; null if it is not ready yet. It is encoded again if a member has
      * joined meanwhile that can't read origins or what is compressed.
      */
-    byte @Nullable [] take(
+    public byte @Nullable [] take(
             List<Request> writes, List<Command> commands, List<? extends @Nullable Origin> origins, boolean compress) {
         byte[] taken = encoded;
         encoded = null;
@@ -74,7 +74,7 @@ final class LongEntries {
         return null;
     }
 
-    void stop() {
+    public void stop() {
         if (stage != null) {
             stage.close();
         }

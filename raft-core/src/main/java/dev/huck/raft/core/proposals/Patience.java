@@ -1,4 +1,4 @@
-package dev.huck.raft.core.replica;
+package dev.huck.raft.core.proposals;
 
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.core.contract.Request;
@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>Clients count a request before they add it to the mailbox, and then check the limit. The loop sets the limit
  * before it checks the mailbox. So one of the two always notices when the limit is reached.
  */
-final class Patience {
+public final class Patience {
     /** A command counts once more for each time it holds this many bytes, as a few long ones also fill an entry. */
     private static final int LONG = 1 << 10;
 
@@ -33,12 +33,12 @@ final class Patience {
         }
     }
 
-    Patience(Mailbox<Object> mailbox) {
+    public Patience(Mailbox<Object> mailbox) {
         this.mailbox = mailbox;
     }
 
     /** Submits requests of one connection. Any thread. */
-    void submit(List<? extends Request> requests) {
+    public void submit(List<? extends Request> requests) {
         count(requests, 1);
         mailbox.add(requests);
         if (isOver() || isUrgent(requests)) {
@@ -47,12 +47,12 @@ final class Patience {
     }
 
     /** The loop has taken requests out of the mailbox. Loop stage only. */
-    void taken(List<? extends Request> requests) {
+    public void taken(List<? extends Request> requests) {
         count(requests, -1);
     }
 
     /** Sets how many requests of each kind may wait from now on. Loop stage only. */
-    void allow(int mostWrites, int mostReads) {
+    public void allow(int mostWrites, int mostReads) {
         writes.most = mostWrites;
         reads.most = mostReads;
         if (isOver()) {

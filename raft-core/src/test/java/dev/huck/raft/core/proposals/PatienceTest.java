@@ -1,4 +1,4 @@
-package dev.huck.raft.core.replica;
+package dev.huck.raft.core.proposals;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,4 +1,4 @@
-package dev.huck.raft.core.replica;
+package dev.huck.raft.core.proposals;
 
 import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.Raft;
@@ -9,7 +9,7 @@ import dev.huck.raft.core.consensus.Raft;
  * briefly for the clients that were just answered, as most of them send their next command at once: for as long as the
  * last entry took, but at most a tenth of a heartbeat. A single client never waits. Loop stage only.
  */
-final class GroupCommit {
+public final class GroupCommit {
     /** The next entry does not wait for this fraction of the clients. */
     private static final int STRAGGLERS = 8;
 
@@ -23,12 +23,12 @@ final class GroupCommit {
 
     private long until;
 
-    GroupCommit(Raft raft) {
+    public GroupCommit(Raft raft) {
         this.raft = raft;
     }
 
     /** Commands are proposed. */
-    void leave(int commands, long now) {
+    public void leave(int commands, long now) {
         if (travelling == 0) {
             leftAt = now;
         }
@@ -36,7 +36,7 @@ final class GroupCommit {
     }
 
     /** Checks whether entries were committed. Called in every turn, so that the times are accurate. */
-    void look(int waiting, long now) {
+    public void look(int waiting, long now) {
         if (travelling > 0 && !isUnderWay()) {
             wanted = waiting + travelling - travelling / STRAGGLERS;
             until = now + Math.min(now - leftAt, heartbeat() / 10);
@@ -51,12 +51,12 @@ final class GroupCommit {
     /**
      * Whether commands should wait for the entry in progress; for a heartbeat at most, as a longer wait means trouble.
      */
-    boolean waitsForCommit(long since, long now) {
+    public boolean waitsForCommit(long since, long now) {
         return leads() && isUnderWay() && now - since < heartbeat();
     }
 
     /** How long commands should still wait for other clients, in nanoseconds; 0 or less if not at all. */
-    long waitsForClients(int waiting, long now) {
+    public long waitsForClients(int waiting, long now) {
         return leads() && !isUnderWay() && waiting < wanted ? until - now : 0;
     }
 
@@ -67,7 +67,7 @@ final class GroupCommit {
      * @param waiting commands that already wait; if there are none, no timer ends the wait for clients
      * @param full number of commands that fill an entry
      */
-    int patience(int waiting, int full, long now) {
+    public int patience(int waiting, int full, long now) {
         if (leads() && isUnderWay()) {
             return now - leftAt < heartbeat() ? full - waiting - 1 : 0;
         }
