@@ -69,6 +69,12 @@
     <!-- How long the tests of a module may take; raise it for campaigns at their full size. -->
     <huck.test.seconds>1800</huck.test.seconds>
     <maven.test.skip>false</maven.test.skip>
+    <!-- The tags that mvn verify leaves to .ci/run and .ci/long. -->
+    <huck.test.excluded>ci,long</huck.test.excluded>
+    <!-- A module with a launcher sets the phase to package, and gets target/app/lib. -->
+    <huck.app.phase>none</huck.app.phase>
+    <huck.app.groups />
+    <huck.recompile.phase>none</huck.recompile.phase>
     <!-- How many unit tests, and how many integration tests, of a module run at once. -->
     <test.forks>1</test.forks>
     <it.forks>2</it.forks>
@@ -477,6 +483,10 @@
             <trimStackTrace>false</trimStackTrace>
             <forkedProcessTimeoutInSeconds>${huck.test.seconds}</forkedProcessTimeoutInSeconds>
             <forkCount>${test.forks}</forkCount>
+            <excludedGroups>${huck.test.excluded}</excludedGroups>
+            <systemPropertyVariables>
+              <huck.home>${maven.multiModuleProjectDirectory}</huck.home>
+            </systemPropertyVariables>
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.timeout.default = 5 m
@@ -497,9 +507,11 @@
             <forkedProcessTimeoutInSeconds>${huck.test.seconds}</forkedProcessTimeoutInSeconds>
             <!-- Most of what they do is to wait for processes. -->
             <forkCount>${it.forks}</forkCount>
+            <excludedGroups>${huck.test.excluded}</excludedGroups>
             <!-- So the clone's longest come first, and no process ends long before the others. -->
             <runOrder>reversealphabetical</runOrder>
             <systemPropertyVariables>
+              <huck.home>${maven.multiModuleProjectDirectory}</huck.home>
               <huck.app.lib>${project.build.directory}/app/lib</huck.app.lib>
               <spring-boot.version>${spring-boot.version}</spring-boot.version>
               <maven.repo.local>${settings.localRepository}</maven.repo.local>
@@ -601,6 +613,106 @@
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <!-- See the profile recompile. -->
+          <execution>
+            <id>recompile</id>
+            <phase>${huck.recompile.phase}</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>classes/**</include>
+                    <include>test-classes/**</include>
+                    <include>generated-sources/**</include>
+                    <include>unchecked/**</include>
+                  </includes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+          <!-- target/app/lib is emptied, never overwritten in place: a node that still runs from it keeps its open files, and
+               no jar of another version stays behind. -->
+          <execution>
+            <id>app-clean</id>
+            <phase>${huck.app.phase}</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}/app/lib</directory>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- target/app/lib: the jars that a launcher runs. The module's own jar comes last, so it shows that the folder is complete. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <!-- Beside the folder: the JVM's flags for log-chronicle, if that is among the jars. -->
+          <execution>
+            <id>app-flags</id>
+            <phase>${huck.app.phase}</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeGroupIds>dev.huck</includeGroupIds>
+              <includeArtifactIds>log-chronicle</includeArtifactIds>
+              <includes>META-INF/chronicle-jvm.args</includes>
+              <outputDirectory>${project.build.directory}/app</outputDirectory>
+              <fileMappers>
+                <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper />
+              </fileMappers>
+            </configuration>
+          </execution>
+          <execution>
+            <id>app-dependencies</id>
+            <phase>${huck.app.phase}</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <includeGroupIds>${huck.app.groups}</includeGroupIds>
+              <outputDirectory>${project.build.directory}/app/lib</outputDirectory>
+              <silent>true</silent>
+            </configuration>
+          </execution>
+          <execution>
+            <id>app-jar</id>
+            <phase>${huck.app.phase}</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>${project.groupId}</groupId>
+                  <artifactId>${project.artifactId}</artifactId>
+                  <version>${project.version}</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/app/lib</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- target/huck-VERSION-src.tar.gz: what a clone of the repository has. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -646,8 +758,185 @@
         <module>client-matrix</module>
       </modules>
     </profile>
-    <!-- mvn install -DskipTests: what others need to build on Huck, in under a minute. So tests are not compiled, nothing
-         but javac reads the code, and modules that export nothing have no javadoc. -->
+    <!-- A test that is selected by its name or its tag runs, whatever other tags it has. -->
+    <profile>
+      <id>selected-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <huck.test.excluded />
+      </properties>
+    </profile>
+    <profile>
+      <id>selected-its</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <huck.test.excluded />
+      </properties>
+    </profile>
+    <profile>
+      <id>selected-tags</id>
+      <activation>
+        <property>
+          <name>groups</name>
+        </property>
+      </activation>
+      <properties>
+        <huck.test.excluded />
+      </properties>
+    </profile>
+    <!-- The compiler plugin would take the classes of a quick build as up to date, and the linters would never see their
+         sources. So a quick build leaves target/unchecked, and the next full build compiles the module again. -->
+    <profile>
+      <id>recompile</id>
+      <activation>
+        <file>
+          <exists>${basedir}/target/unchecked</exists>
+        </file>
+      </activation>
+      <properties>
+        <huck.recompile.phase>initialize</huck.recompile.phase>
+      </properties>
+    </profile>
+    <!-- -Pquick, or -DskipTests: no linters and no archives. The launchers build with it. -->
+    <profile>
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <japicmp.skip>true</japicmp.skip>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <huck.recompile.phase>none</huck.recompile.phase>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths combine.self="override" />
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.self="override" />
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override" />
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>mark-unchecked</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <resources>
+                    <resource>
+                      <directory>${project.basedir}</directory>
+                      <includes>
+                        <include>pom.xml</include>
+                      </includes>
+                    </resource>
+                  </resources>
+                  <outputDirectory>${project.build.directory}/unchecked</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <id>quick-property</id>
+      <activation>
+        <property>
+          <name>quick</name>
+        </property>
+      </activation>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <japicmp.skip>true</japicmp.skip>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <huck.recompile.phase>none</huck.recompile.phase>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <annotationProcessorPaths combine.self="override" />
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.self="override" />
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.self="override" />
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>mark-unchecked</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <resources>
+                    <resource>
+                      <directory>${project.basedir}</directory>
+                      <includes>
+                        <include>pom.xml</include>
+                      </includes>
+                    </resource>
+                  </resources>
+                  <outputDirectory>${project.build.directory}/unchecked</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- mvn install -DskipTests: what others need to build on Huck. Tests are not compiled, and modules that export nothing
+         have no javadoc. -->
     <profile>
       <id>install</id>
       <activation>
@@ -658,29 +947,8 @@
       </activation>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-        <spotless.check.skip>true</spotless.check.skip>
-        <japicmp.skip>true</japicmp.skip>
       </properties>
       <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-compiler-plugin</artifactId>
-              <configuration>
-                <annotationProcessorPaths combine.self="override" />
-              </configuration>
-              <executions>
-                <execution>
-                  <id>default-compile</id>
-                  <configuration>
-                    <compilerArgs combine.self="override" />
-                  </configuration>
-                </execution>
-              </executions>
-            </plugin>
-          </plugins>
-        </pluginManagement>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>

@@ -16,6 +16,7 @@
   <description>Measures what the parts cost, beside a baseline of the same run. Not published.</description>
 
   <properties>
+    <huck.app.phase>package</huck.app.phase>
     <!-- HdrHistogram is an automatic module. -->
     <huck.lint>all,-requires-automatic</huck.lint>
     <!-- Back-ends are run-time dependencies: Surefire has them on the module path or on the class path, by what is packaged. -->
@@ -87,82 +88,4 @@
       </exclusions>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <!-- target/app/lib: one module path, as of the clone. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>app-clean</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.directory}/app/lib</directory>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>app-dependencies</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/app/lib</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <id>app-jar</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>${project.groupId}</groupId>
-                  <artifactId>${project.artifactId}</artifactId>
-                  <version>${project.version}</version>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}/app/lib</outputDirectory>
-            </configuration>
-          </execution>
-          <!-- Beside them: what bin/huck-bench tells the JVM for log-chronicle. -->
-          <execution>
-            <id>app-flags</id>
-            <phase>package</phase>
-            <goals>
-              <goal>unpack-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeGroupIds>dev.huck</includeGroupIds>
-              <includeArtifactIds>log-chronicle</includeArtifactIds>
-              <includes>META-INF/chronicle-jvm.args</includes>
-              <outputDirectory>${project.build.directory}/app</outputDirectory>
-              <fileMappers>
-                <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper />
-              </fileMappers>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

@@ -16,6 +16,9 @@
   <description>Replicates a machine with Apache Ratis in place of Huck's own engine. Runs on the class path.</description>
 
   <properties>
+    <!-- target/app/lib: what HUCK_JARS names, beside the jars that a program has. -->
+    <huck.app.phase>package</huck.app.phase>
+    <huck.app.groups>org.apache.ratis</huck.app.groups>
     <!-- Nothing is exported: its pages are for those who work on it. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>
@@ -52,28 +55,6 @@
       <version>${ratis.version}</version>
       <scope>runtime</scope>
     </dependency>
-    <dependency>
-      <groupId>dev.huck</groupId>
-      <artifactId>raft-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.huck</groupId>
-      <artifactId>raft-json</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- With all that a program needs. -->
-    <dependency>
-      <groupId>dev.huck</groupId>
-      <artifactId>example-ticket</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -82,63 +63,42 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
-      <!-- target/app/lib: what HUCK_JARS names, beside the jars that a program has. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>app-clean</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.directory}/app/lib</directory>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>app-dependencies</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <includeGroupIds>org.apache.ratis</includeGroupIds>
-              <outputDirectory>${project.build.directory}/app/lib</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <id>app-jar</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>${project.groupId}</groupId>
-                  <artifactId>${project.artifactId}</artifactId>
-                  <version>${project.version}</version>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}/app/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- In a profile, so that a launcher neither builds nor downloads what only the tests need. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>raft-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>raft-json</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <!-- With all that a program needs. -->
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>example-ticket</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -16,6 +16,7 @@
   <description>A Redis that survives the loss of a minority of its machines.</description>
 
   <properties>
+    <huck.app.phase>package</huck.app.phase>
     <!-- Nothing is exported: its pages are for those who work on it. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>
@@ -120,15 +121,13 @@
 
   <build>
     <plugins>
-      <!-- target/app/lib: all that a node needs, one module path; target/campaign/lib: all that bin/huck-campaign needs,
-           one class path. Emptied first, never overwritten in place: who still runs from it keeps its open files, and no
-           jar of another version stays behind. -->
+      <!-- target/campaign/lib: all that bin/huck-campaign needs, one class path. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
-            <id>app-clean</id>
+            <id>campaign-clean</id>
             <phase>prepare-package</phase>
             <goals>
               <goal>clean</goal>
@@ -136,9 +135,6 @@
             <configuration>
               <excludeDefaultDirectories>true</excludeDefaultDirectories>
               <filesets>
-                <fileset>
-                  <directory>${project.build.directory}/app/lib</directory>
-                </fileset>
                 <fileset>
                   <directory>${project.build.directory}/campaign/lib</directory>
                 </fileset>
@@ -151,51 +147,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <execution>
-            <id>app-dependencies</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/app/lib</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <id>app-jar</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>${project.groupId}</groupId>
-                  <artifactId>${project.artifactId}</artifactId>
-                  <version>${project.version}</version>
-                </artifactItem>
-              </artifactItems>
-              <outputDirectory>${project.build.directory}/app/lib</outputDirectory>
-            </configuration>
-          </execution>
-          <!-- Beside them: what bin/clone tells the JVM for log-chronicle. -->
-          <execution>
-            <id>app-flags</id>
-            <phase>package</phase>
-            <goals>
-              <goal>unpack-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeGroupIds>dev.huck</includeGroupIds>
-              <includeArtifactIds>log-chronicle</includeArtifactIds>
-              <includes>META-INF/chronicle-jvm.args</includes>
-              <outputDirectory>${project.build.directory}/app</outputDirectory>
-              <fileMappers>
-                <org.codehaus.plexus.components.io.filemappers.FlattenFileMapper />
-              </fileMappers>
-            </configuration>
-          </execution>
           <execution>
             <id>campaign-dependencies</id>
             <phase>package</phase>

@@ -45,21 +45,35 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
     </dependency>
-    <dependency>
-      <groupId>dev.huck</groupId>
-      <artifactId>raft-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Tests ask a node at its port. -->
-    <dependency>
-      <groupId>dev.huck</groupId>
-      <artifactId>transport-redcon</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
+
+  <profiles>
+    <!-- In a profile, so that a launcher neither builds nor downloads what only the tests need. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>raft-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <!-- Tests ask a node at its port. -->
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>transport-redcon</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>
