@@ -34,8 +34,10 @@
     <module>huck-server</module>
     <module>raft-json</module>
     <module>huck-client</module>
+    <module>testing/harness</module>
     <module>released</module>
     <module>example-clone</module>
+    <module>testing/system-tests</module>
     <module>example-ticket</module>
     <module>engine-ratis</module>
     <module>example-timeseries</module>
@@ -141,6 +143,11 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>dev.huck</groupId>
+        <artifactId>huck-harness</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>

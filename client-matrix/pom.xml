@@ -41,6 +41,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>huck-harness</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.lettuce</groupId>
       <artifactId>lettuce-core</artifactId>
       <scope>test</scope>
@@ -78,7 +83,7 @@
   </build>
 
   <profiles>
-    <!-- Without -Dmaven.test.skip, with which nobody makes them: what starts nodes, and the relay. -->
+    <!-- Without -Dmaven.test.skip, with which nobody makes them: the clone's command tests, and the relay. -->
     <profile>
       <id>tests-of-others</id>
       <activation>

@@ -72,6 +72,11 @@
       <artifactId>raft-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>huck-harness</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Built before, for tests that run nodes of the release. -->
     <dependency>
       <groupId>dev.huck</groupId>

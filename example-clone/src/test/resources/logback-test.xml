@@ -1,5 +1,5 @@
 <configuration>
-  <!-- Of the log stores that the laboratory opens itself. Standard output is for figures. -->
+  <!-- Only warnings and errors of the nodes that run inside the tests. -->
   <appender name="ERRORS" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>

@@ -1,6 +1,6 @@
 package dev.huck.matrix;
 
-import dev.huck.example.clone.NodeProcess;
+import dev.huck.harness.NodeProcess;
 
 /** Something that people run on Redis. It works from its creation until {@link #finish}. */
 interface Application {

@@ -2,9 +2,9 @@ package dev.huck.matrix;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import dev.huck.example.clone.ClusterProcesses;
-import dev.huck.example.clone.NodeProcess;
-import dev.huck.example.clone.Programs;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

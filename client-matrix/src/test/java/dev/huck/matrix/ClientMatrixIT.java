@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.example.clone.ClusterProcesses;
-import dev.huck.example.clone.NodeProcess;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
 import dev.huck.matrix.Run.Phase;
 import dev.huck.matrix.Run.Seen;
 import java.nio.file.Files;

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.client.HuckClient;
-import dev.huck.example.clone.ClusterProcesses;
-import dev.huck.example.clone.NodeProcess;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
 import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Answer.Outcome;
 import dev.huck.raft.api.Command;

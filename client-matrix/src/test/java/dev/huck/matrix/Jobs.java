@@ -2,8 +2,8 @@ package dev.huck.matrix;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.example.clone.ClusterProcesses;
-import dev.huck.example.clone.NodeProcess;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.huck.matrix;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.example.clone.NodeProcess;
+import dev.huck.harness.NodeProcess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

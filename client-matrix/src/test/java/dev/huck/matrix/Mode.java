@@ -1,7 +1,7 @@
 package dev.huck.matrix;
 
-import dev.huck.example.clone.NodeProcess;
-import dev.huck.example.clone.Wire;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Wire;
 import java.io.IOException;
 import java.util.Locale;
 

@@ -1,7 +1,7 @@
 package dev.huck.matrix;
 
-import dev.huck.example.clone.ClusterProcesses;
-import dev.huck.example.clone.ClusterProcesses.Place;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.ClusterProcesses.Place;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package dev.huck.matrix;
 
-import dev.huck.example.clone.NodeProcess;
+import dev.huck.harness.NodeProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package dev.huck.matrix;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.example.clone.ClusterProcesses;
-import dev.huck.example.clone.NodeProcess;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;

@@ -2,6 +2,8 @@ package dev.huck.example.clone;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
 import dev.huck.matrix.RatisNodes;
 import dev.huck.matrix.Variant;
 import dev.huck.raft.api.Command;
@@ -81,7 +83,7 @@ class RatisCommandsIT extends CommandsTest {
         return commands;
     }
 
-    /** Not by {@link Wire}, which has text only, and does not tell a status from a string. */
+    /** Not by {@link dev.huck.harness.Wire}, which has text only, and does not tell a status from a string. */
     private static Result ask(Command command) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes(bytes("*" + (command.count() + 1) + "\r\n"));

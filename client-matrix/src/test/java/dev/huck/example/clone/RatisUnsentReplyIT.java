@@ -1,5 +1,6 @@
 package dev.huck.example.clone;
 
+import dev.huck.harness.ClusterProcesses;
 import dev.huck.matrix.RatisNodes;
 import org.junit.jupiter.api.condition.EnabledIf;
 

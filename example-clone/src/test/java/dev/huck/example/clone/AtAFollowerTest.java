@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.harness.Wire;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.util.List;

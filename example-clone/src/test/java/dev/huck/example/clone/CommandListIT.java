@@ -2,6 +2,10 @@ package dev.huck.example.clone;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.Programs;
+import dev.huck.harness.RedisServer;
+import dev.huck.harness.Wire;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

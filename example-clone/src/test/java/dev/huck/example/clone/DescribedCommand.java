@@ -1,5 +1,6 @@
 package dev.huck.example.clone;
 
+import dev.huck.harness.Wire;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

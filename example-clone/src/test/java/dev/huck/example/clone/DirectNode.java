@@ -2,6 +2,7 @@ package dev.huck.example.clone;
 
 import dev.huck.example.clone.common.Arguments;
 import dev.huck.example.clone.data.Upgrade;
+import dev.huck.harness.RecordedReply;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;

@@ -1,12 +1,18 @@
 package dev.huck.example.clone;
 
-import static dev.huck.example.clone.ClusterProcesses.await;
 import static dev.huck.example.clone.RedisData.ask;
-import static dev.huck.example.clone.Tool.CLONE;
+import static dev.huck.harness.ClusterProcesses.await;
+import static dev.huck.harness.Tool.CLONE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Programs;
+import dev.huck.harness.RedisServer;
+import dev.huck.harness.Tool;
+import dev.huck.harness.Wire;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

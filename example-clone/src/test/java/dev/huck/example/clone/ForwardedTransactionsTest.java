@@ -3,6 +3,7 @@ package dev.huck.example.clone;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
+import dev.huck.harness.Wire;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.util.List;

@@ -3,6 +3,9 @@ package dev.huck.example.clone;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.harness.Programs;
+import dev.huck.harness.RecordedReply;
+import dev.huck.harness.RedisServer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
 import java.nio.file.Path;

@@ -1,9 +1,15 @@
 package dev.huck.example.clone;
 
 import static dev.huck.example.clone.RedisData.ask;
-import static dev.huck.example.clone.Tool.CLONE;
+import static dev.huck.harness.Tool.CLONE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Programs;
+import dev.huck.harness.RedisServer;
+import dev.huck.harness.Tool;
+import dev.huck.harness.Wire;
 import dev.huck.raft.api.Command;
 import java.io.File;
 import java.nio.file.Path;

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.example.clone.data.Settings;
+import dev.huck.harness.Programs;
+import dev.huck.harness.RedisServer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
 import java.io.IOException;

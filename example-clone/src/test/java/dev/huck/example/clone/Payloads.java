@@ -1,6 +1,7 @@
 package dev.huck.example.clone;
 
 import dev.huck.example.clone.rdb.Payload;
+import dev.huck.harness.RecordedReply;
 import dev.huck.raft.api.Command;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package dev.huck.example.clone;
 
+import dev.huck.harness.RecordedReply;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;

@@ -1,9 +1,13 @@
 package dev.huck.example.clone;
 
-import static dev.huck.example.clone.ClusterProcesses.await;
+import static dev.huck.harness.ClusterProcesses.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.harness.Checks;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Wire;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -146,7 +150,7 @@ class RedeliveryIT {
             assertEquals(1L, first.ask("RPUSH", "jobs", UnsentReplyIT.JOB));
             UnsentReplyIT.killDuringPop(first);
             first.start();
-            MembershipIT.compact(cluster.awaitLeader());
+            Checks.compact(cluster.awaitLeader());
 
             NodeProcess second = cluster.grow(2).others(first).get(0);
             assertTrue(Long.parseLong(second.stats().get("last_snapshot_index")) > 0, "it has got no snapshot");
@@ -167,9 +171,9 @@ class RedeliveryIT {
             UnsentReplyIT.killDuringPop(node);
 
             node.with("--protocol-max", Release.PROTOCOL).start();
-            RollingUpgradeIT.awaitConfig(cluster, "protocol", Long.parseLong(Release.PROTOCOL));
+            cluster.awaitConfig("protocol", Long.parseLong(Release.PROTOCOL));
             UnsentReplyIT.redeliverAfter(node, 1000);
-            MembershipIT.compact(node);
+            Checks.compact(node);
             assertEquals(0L, node.insist("LLEN", "jobs"));
             assertEquals("1", node.info("stats").get("unconfirmed_pops"));
 

@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.example.clone.data.Settings;
+import dev.huck.harness.Programs;
+import dev.huck.harness.RecordedReply;
+import dev.huck.harness.RedisServer;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Node;

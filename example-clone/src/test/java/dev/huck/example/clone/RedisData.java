@@ -2,6 +2,8 @@ package dev.huck.example.clone;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.huck.harness.RecordedReply;
+import dev.huck.harness.RedisServer;
 import dev.huck.raft.api.Command;
 import java.io.IOException;
 import java.util.List;

@@ -2,6 +2,8 @@ package dev.huck.example.clone;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.harness.BinProgram;
+import dev.huck.harness.Programs;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;

@@ -1,5 +1,6 @@
 package dev.huck.example.clone;
 
+import dev.huck.harness.NodeProcess;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

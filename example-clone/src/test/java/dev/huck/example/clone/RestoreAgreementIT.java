@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.example.clone.Payloads.Sample;
+import dev.huck.harness.RedisServer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
 import java.nio.file.Path;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.example.clone.Payloads.Sample;
 import dev.huck.example.clone.rdb.Payload;
+import dev.huck.harness.ClusterProcesses;
 import dev.huck.raft.api.Result;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -3,7 +3,9 @@ package dev.huck.example.clone;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.example.clone.Wire.Failure;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.Wire;
+import dev.huck.harness.Wire.Failure;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Result;

@@ -2,6 +2,7 @@ package dev.huck.example.clone;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.harness.RedisServer;
 import dev.huck.raft.api.Command;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

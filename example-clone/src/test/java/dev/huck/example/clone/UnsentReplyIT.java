@@ -1,9 +1,11 @@
 package dev.huck.example.clone;
 
-import static dev.huck.example.clone.ClusterProcesses.await;
+import static dev.huck.harness.ClusterProcesses.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;

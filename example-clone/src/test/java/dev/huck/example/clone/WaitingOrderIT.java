@@ -1,8 +1,11 @@
 package dev.huck.example.clone;
 
-import static dev.huck.example.clone.ClusterProcesses.await;
+import static dev.huck.harness.ClusterProcesses.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Wire;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -47,7 +47,7 @@ class NamedTestsTest {
 
     private static List<Path> sources() throws IOException {
         List<Path> sources = new ArrayList<>();
-        try (Stream<Path> modules = Files.list(PROJECT)) {
+        try (Stream<Path> modules = Stream.concat(Files.list(PROJECT), Files.list(PROJECT.resolve("testing")))) {
             for (Path module : modules.map(path -> path.resolve("src")).toList()) {
                 if (Files.isDirectory(module)) {
                     try (Stream<Path> files = Files.walk(module)) {

@@ -1,0 +1,27 @@
+package dev.huck.harness;
+
+import java.nio.file.Path;
+
+/** The root of the repository. The build and the launchers pass it in the system property {@code huck.home}. */
+public final class Home {
+    private Home() {}
+
+    /** The absolute path of the root. */
+    public static Path root() {
+        String home = System.getProperty("huck.home");
+        if (home == null) {
+            throw new IllegalStateException("set the system property huck.home to the root of the repository");
+        }
+        return Path.of(home).toAbsolutePath().normalize();
+    }
+
+    /** The absolute path of a file of the repository, such as {@code docs/operations.md}. */
+    public static Path resolve(String path) {
+        return root().resolve(path);
+    }
+
+    /** The launcher of that name in {@code bin}. */
+    public static Path bin(String name) {
+        return resolve("bin").resolve(name);
+    }
+}

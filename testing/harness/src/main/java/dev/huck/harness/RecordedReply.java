@@ -1,0 +1,171 @@
+package dev.huck.harness;
+
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Result;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Takes one reply and makes it a value; complains about none, and about two. */
+public final class RecordedReply implements Reply {
+    private final List<Result> elements = new ArrayList<>();
+    private final List<Integer> sizes = new ArrayList<>();
+    private final List<String> spelled = new ArrayList<>();
+    private final List<String> spelled3 = new ArrayList<>();
+
+    /** Its parts as the older protocol has them: kind, then text, number or size; or null. One byte is one character. */
+    public List<String> spelled() {
+        return spelled;
+    }
+
+    /** The same in RESP3. */
+    public List<String> spelled3() {
+        return spelled3;
+    }
+
+    private void spell(String older, String newer) {
+        spelled.add(older);
+        spelled3.add(newer);
+    }
+
+    private void spell(String both) {
+        spell(both, both);
+    }
+
+    public static RecordedReply error(RuntimeException error) {
+        RecordedReply reply = new RecordedReply();
+        reply.error(String.valueOf(error.getMessage()));
+        return reply;
+    }
+
+    /** The reply, once it is whole. */
+    public Result result() {
+        int[] at = {0};
+        Result result = read(at);
+        if (at[0] != elements.size()) {
+            throw new AssertionError("more than one reply: " + elements);
+        }
+        return result;
+    }
+
+    private Result read(int[] at) {
+        if (at[0] == elements.size()) {
+            throw new AssertionError("an incomplete reply: " + elements);
+        }
+        int here = at[0]++;
+        if (sizes.get(here) < 0) {
+            return elements.get(here);
+        }
+        List<Result> inner = new ArrayList<>();
+        for (int i = 0; i < sizes.get(here); i++) {
+            inner.add(read(at));
+        }
+        return new Result.Array(inner);
+    }
+
+    private void add(Result element) {
+        elements.add(element);
+        sizes.add(-1);
+    }
+
+    @Override
+    public void simple(String text) {
+        spell("+" + text);
+        add(new Result.Simple(text));
+    }
+
+    @Override
+    public void error(String message) {
+        spell("-" + message);
+        add(new Result.Error(message));
+    }
+
+    @Override
+    public void integer(long value) {
+        spell(":" + value);
+        add(new Result.Int(value));
+    }
+
+    @Override
+    public void bulk(byte[] bytes, int offset, int length) {
+        spell("$" + new String(bytes, offset, length, StandardCharsets.ISO_8859_1));
+        add(new Result.Bulk(Arrays.copyOfRange(bytes, offset, offset + length)));
+    }
+
+    @Override
+    public void nil() {
+        spell("null");
+        add(new Result.Nil());
+    }
+
+    @Override
+    public void nilArray() {
+        spell("null array", "null");
+        add(new Result.Nil());
+    }
+
+    @Override
+    public void array(int size) {
+        header(size, "*" + size);
+    }
+
+    @Override
+    public void map(int size) {
+        header(2 * size, "%" + size);
+    }
+
+    @Override
+    public void set(int size) {
+        header(size, "~" + size);
+    }
+
+    @Override
+    public void pairs(int size) {
+        header(2 * size, "*" + size);
+    }
+
+    @Override
+    public void pair() {
+        spelled3.add("*2");
+    }
+
+    @Override
+    public void entries(int size) {
+        header(size, "%" + size);
+    }
+
+    @Override
+    public void entry() {
+        array(2);
+        spelled3.remove(spelled3.size() - 1);
+    }
+
+    private void header(int size, String newer) {
+        spell("*" + size, newer);
+        elements.add(new Result.Nil());
+        sizes.add(size);
+    }
+
+    @Override
+    public void decimal(double value) {
+        add(new Result.Decimal(value));
+    }
+
+    @Override
+    public void decimal(String number) {
+        spell("$" + number, "," + number);
+        add(new Result.Bulk(number.getBytes(StandardCharsets.ISO_8859_1)));
+    }
+
+    @Override
+    public void bool(boolean value) {
+        spelled.add(value ? ":1" : ":0");
+        add(new Result.Bool(value));
+    }
+
+    @Override
+    public void verbatim(String text) {
+        text(text);
+    }
+}

@@ -1,0 +1,68 @@
+package dev.huck.harness;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** A program whose output goes to a file, so that it can run while a test does something else. */
+public final class Tool implements AutoCloseable {
+    public static final Path CLONE = Home.bin("clone");
+
+    private final Path output;
+    private final Process process;
+
+    public Tool(Path folder, Object... words) throws IOException {
+        this(folder, Map.of(), words);
+    }
+
+    public Tool(Path folder, Map<String, String> variables, Object[] words) throws IOException {
+        output = Files.createTempFile(folder, "tool", ".txt");
+        ProcessBuilder builder = new ProcessBuilder(
+                        Arrays.stream(words).map(Object::toString).toList())
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile());
+        Map<String, String> environment = builder.environment();
+        environment.keySet().removeIf(key -> key.startsWith("HUCK_"));
+        environment.put("HUCK_BUILD", "never");
+        environment.put("HUCK_JVM", "-XX:+UseSerialGC -XX:TieredStopAtLevel=1");
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        environment.putAll(variables);
+        process = builder.start();
+    }
+
+    public String printed() throws IOException {
+        return Files.readString(output);
+    }
+
+    public void awaitText(String text) throws Exception {
+        ClusterProcesses.await(text, () -> !process.isAlive() || printed().contains(text) ? text : null);
+        assertTrue(printed().contains(text), printed());
+    }
+
+    /** Waits for its end, checks how that was, and returns what it has printed. */
+    public String ends(int exitCode, String text) throws Exception {
+        try (Tool self = this) {
+            assertTrue(process.waitFor(ClusterProcesses.PATIENCE.toSeconds(), TimeUnit.SECONDS), self.printed());
+        }
+        assertEquals(exitCode, process.exitValue(), printed());
+        assertTrue(printed().contains(text), printed());
+        return printed();
+    }
+
+    /** As other users of the machine see it. */
+    public String commandLine() throws IOException {
+        return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"));
+    }
+
+    /** Kills it. */
+    @Override
+    public void close() {
+        process.destroyForcibly().onExit().join();
+    }
+}

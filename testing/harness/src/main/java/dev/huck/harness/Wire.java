@@ -1,0 +1,190 @@
+package dev.huck.harness;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import javax.net.SocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/** A connection that says exactly what it is told, and hides no error: the test's own client, older protocol. */
+public final class Wire implements AutoCloseable {
+    private final Socket socket;
+    private final InputStream in;
+    private final OutputStream out;
+
+    /** An error reply. */
+    public record Failure(String message) {}
+
+    public Wire(int port) throws IOException {
+        this("127.0.0.1", port, 20_000);
+    }
+
+    /**
+     * Connects.
+     *
+     * @param timeoutMillis how long a reply may take; a connection, a quarter of it
+     */
+    public Wire(String host, int port, int timeoutMillis) throws IOException {
+        this(SocketFactory.getDefault(), host, port, timeoutMillis);
+    }
+
+    /** The same with other sockets, such as those of TLS. */
+    public Wire(SocketFactory sockets, String host, int port, int timeoutMillis) throws IOException {
+        socket = sockets.createSocket();
+        socket.setTcpNoDelay(true);
+        socket.setSoTimeout(timeoutMillis);
+        socket.connect(new InetSocketAddress(host, port), timeoutMillis / 4);
+        in = new BufferedInputStream(socket.getInputStream());
+        out = new BufferedOutputStream(socket.getOutputStream());
+    }
+
+    /** Sends a command and returns its reply: String, Long, List, {@link Failure}, or null. */
+    public @Nullable Object call(Object... words) throws IOException {
+        send(words);
+        return receive();
+    }
+
+    /** Sends a command and does not wait. */
+    public void send(Object... words) throws IOException {
+        write(words);
+        out.flush();
+    }
+
+    /** Sends bytes as they are, command or not; one a character. */
+    public Wire say(String text) throws IOException {
+        out.write(text.getBytes(StandardCharsets.ISO_8859_1));
+        out.flush();
+        return this;
+    }
+
+    /** Tells the node that nothing more comes. */
+    public Wire end() {
+        try {
+            socket.shutdownOutput();
+        } catch (IOException e) {
+            // The node has closed first; why is still to be read.
+        }
+        return this;
+    }
+
+    /** All that comes until the node closes; a reset counts as a close. */
+    public String rest() throws IOException {
+        ByteArrayOutputStream all = new ByteArrayOutputStream();
+        try {
+            in.transferTo(all);
+        } catch (SocketException e) {
+            // Closed while something that we sent was unread.
+        }
+        return all.toString(StandardCharsets.ISO_8859_1);
+    }
+
+    /** Sends many commands at once and returns their replies. */
+    public List<Object> pipeline(List<Object[]> commands) throws IOException {
+        for (Object[] words : commands) {
+            write(words);
+        }
+        out.flush();
+        List<Object> replies = new ArrayList<>();
+        for (int i = 0; i < commands.size(); i++) {
+            replies.add(receive());
+        }
+        return replies;
+    }
+
+    /**
+     * The same for commands that may be done twice: sends all of them again while a change of leader keeps one from its result. On
+     * a busy machine, there can be an election at any time.
+     */
+    public List<Object> insist(List<Object[]> commands) throws IOException {
+        long deadline = System.nanoTime() + ClusterProcesses.PATIENCE.toNanos();
+        List<Object> replies = pipeline(commands);
+        while (replies.stream().anyMatch(reply -> reply instanceof Failure failure && isTransient(failure.message()))
+                && System.nanoTime() - deadline < 0) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
+            replies = pipeline(commands);
+        }
+        return replies;
+    }
+
+    /** Whether an error is one of those that a change of leader causes. */
+    public static boolean isTransient(String error) {
+        return error.startsWith("CLUSTERDOWN ") || error.startsWith("UNKNOWN ") || error.startsWith("BUSY ");
+    }
+
+    private void write(Object... words) throws IOException {
+        out.write(("*" + words.length + "\r\n").getBytes(StandardCharsets.US_ASCII));
+        for (Object word : words) {
+            byte[] bytes = word.toString().getBytes(StandardCharsets.UTF_8);
+            out.write(("$" + bytes.length + "\r\n").getBytes(StandardCharsets.US_ASCII));
+            out.write(bytes);
+            out.write('\r');
+            out.write('\n');
+        }
+    }
+
+    public @Nullable Object receive() throws IOException {
+        String line = line();
+        String rest = line.substring(1);
+        return switch (line.charAt(0)) {
+            case '+' -> rest;
+            case '-' -> new Failure(rest);
+            case ':' -> Long.parseLong(rest);
+            case '$' -> bulk(Integer.parseInt(rest));
+            case '*' -> array(Integer.parseInt(rest));
+            default -> throw new IOException("not a reply: " + line);
+        };
+    }
+
+    private @Nullable List<Object> array(int count) throws IOException {
+        if (count < 0) {
+            return null;
+        }
+        List<Object> elements = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            elements.add(receive());
+        }
+        return elements;
+    }
+
+    private @Nullable String bulk(int length) throws IOException {
+        if (length < 0) {
+            return null;
+        }
+        byte[] bytes = in.readNBytes(length);
+        if (bytes.length < length || in.read() != '\r' || in.read() != '\n') {
+            throw new EOFException("a reply is cut off");
+        }
+        return new String(bytes, StandardCharsets.UTF_8);
+    }
+
+    private String line() throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int one = in.read(); one != '\r'; one = in.read()) {
+            if (one < 0) {
+                throw new EOFException("closed by the node");
+            }
+            line.append((char) one);
+        }
+        if (in.read() != '\n' || line.length() == 0) {
+            throw new IOException("not a reply: " + line);
+        }
+        return line.toString();
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

@@ -1,0 +1,94 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.huck</groupId>
+    <artifactId>huck-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>system-tests</artifactId>
+
+  <name>Huck system tests</name>
+  <description>Tests of the engine, the launchers and the packages with real processes, and the fault campaigns. Not published.</description>
+
+  <properties>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.source.skip>true</maven.source.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.install.skip>true</maven.install.skip>
+    <huck.test.jvm>--enable-native-access=ALL-UNNAMED</huck.test.jvm>
+    <!-- The campaigns are tests with a main method, and tests are not checked for null. -->
+    <huck.errorprone.main>-Xep:NullAway:OFF</huck.errorprone.main>
+    <huck.app.phase>package</huck.app.phase>
+    <it.forks>3</it.forks>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>huck-harness</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>raft-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>raft-testkit</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
+    </dependency>
+    <!-- For its jnr-ffi too, with which bin/huck-crash calls the kernel. -->
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>log-lmdb</artifactId>
+    </dependency>
+    <!-- The nodes, and the log stores that bin/huck-crash opens itself. -->
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>example-clone</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>huck-log</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>redis.clients</groupId>
+      <artifactId>jedis</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.lettuce</groupId>
+      <artifactId>lettuce-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,107 @@
+package dev.huck.system.campaign;
+
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.system.campaign.Call.Outcome;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/** A cluster of real processes that clients write to and read from while one fault after the other happens to it. */
+final class Campaign implements AutoCloseable {
+    /** Longer than the longest election timeout. */
+    private static final int HOLD_MILLIS = 1_500;
+
+    private final long seed;
+    private final List<FaultKind> faults;
+    private final Path folder;
+    private final Network network;
+    private final ClusterProcesses cluster;
+    private final Settled settled = new Settled();
+
+    private boolean whole = true;
+
+    Campaign(
+            long seed, Set<FaultKind> faults, Path folder, Network network, String engine, String backend, String jvm) {
+        this.seed = seed;
+        this.faults = List.copyOf(faults);
+        this.folder = folder;
+        this.network = network;
+        List<String> options = new ArrayList<>(
+                List.of("--engine", engine, "--consistency", "high", "--durability", "high", "--follower-reads"));
+        if (engine.equals("raft")) {
+            options.addAll(List.of("--backend", backend, "--check-invariants"));
+        }
+        this.cluster = new ClusterProcesses(folder.resolve("nodes"), network, options.toArray(String[]::new));
+        cluster.jvm(jvm);
+    }
+
+    void start(int size) throws Exception {
+        cluster.grow(size);
+    }
+
+    /** What happens in a cycle: every fault once before any happens again. */
+    FaultKind fault(int cycle) {
+        int round = (cycle - 1) / faults.size();
+        List<FaultKind> order = new ArrayList<>(faults);
+        Collections.shuffle(order, new Random(seed + round));
+        return order.get((cycle - 1) % faults.size());
+    }
+
+    /** Does a cycle. Where the cluster is not whole again behind it, {@link #isWhole} says so, and no other can follow. */
+    CycleResult run(int number) throws Exception {
+        long begin = System.nanoTime();
+        long cycleSeed = new Random(seed ^ number * 0x9E3779B97F4A7C15L).nextLong();
+        FaultKind kind = fault(number);
+        Cycle cycle = new Cycle(
+                number, random -> new Faults(cluster, network, random, HOLD_MILLIS).inflict(kind), cluster, cycleSeed);
+        cycle.run();
+        whole = cycle.isWhole();
+        List<String> violations = new ArrayList<>(cycle.violations());
+        History history = cycle.history();
+        if (whole) {
+            settled.read(cluster, history);
+        }
+        HistoryCheck.Findings findings = HistoryCheck.check(history.calls());
+        violations.addAll(findings.violations());
+        if (!violations.isEmpty()) {
+            Path kept = folder.resolve("histories").resolve("cycle-" + number + ".tsv");
+            history.write(kept);
+            violations.forEach(violation -> System.out.println("  " + violation));
+            System.out.println("  history: " + kept);
+        }
+        List<Call> calls = history.calls();
+        return new CycleResult(
+                number,
+                cycleSeed,
+                kind,
+                calls.size(),
+                calls.stream().filter(Call::isAcknowledgedWrite).count(),
+                calls.stream().filter(call -> call.outcome() == Outcome.UNKNOWN).count(),
+                findings.lost(),
+                findings.stale(),
+                violations.size(),
+                cycle.unavailableMillis(),
+                cycle.longestGapMillis(),
+                (System.nanoTime() - begin) / 1e9);
+    }
+
+    /** Whether all nodes were there, knew all and took writes in the end of the last cycle. */
+    boolean isWhole() {
+        return whole;
+    }
+
+    /** The keys of all cycles that are not any more what they were in their cycle's end. */
+    List<String> changed() throws Exception {
+        return settled.changed(cluster);
+    }
+
+    @Override
+    public void close() throws IOException {
+        cluster.close();
+        network.close();
+    }
+}

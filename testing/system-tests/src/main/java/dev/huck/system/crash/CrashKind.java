@@ -1,0 +1,65 @@
+package dev.huck.system.crash;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** What a run does, cycle after cycle. */
+enum CrashKind {
+    POWER_ALL(3, "all nodes lose power at once"),
+    POWER_MINORITY(5, "as many nodes lose power as the cluster can do without, the leader among them"),
+    POWER_ONE(3, "a node loses power, any of them"),
+    KILL(3, "kill -9 of all nodes, while they write, take snapshots and drop what those cover"),
+    KILL_STORE(0, "kill -9 of a process that appends to a log store, truncates, compacts and resets it; needs no root"),
+    SYNC_FAILURE(
+            3,
+            "the n-th sync of a node fails: in cycle 3n-2 counted from its start, in 3n-1 that of an append, in 3n any of its"
+                    + " log from some moment on; it must end by itself, and then loses power; with --nodes 1 nothing but its own word is behind a write"),
+    FULL_DISK(3, "a node's disk is full; it must end by itself"),
+    STALL(3, "a node's disk stands still for longer than an election takes"),
+    REOPEN(0, "a log of a million entries is opened by a process that is then killed; needs no root");
+
+    private final int nodes;
+    private final String about;
+
+    CrashKind(int nodes, String about) {
+        this.nodes = nodes;
+        this.about = about;
+    }
+
+    /** How many nodes it takes, unless told; none if it is about a log store alone. */
+    int nodes() {
+        return nodes;
+    }
+
+    boolean hasNodes() {
+        return nodes > 0;
+    }
+
+    String about() {
+        return about;
+    }
+
+    String label() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /** Those of a list with commas. */
+    static List<CrashKind> parse(String list) {
+        List<CrashKind> kinds = new ArrayList<>();
+        for (String label : list.split(",")) {
+            kinds.add(Arrays.stream(values())
+                    .filter(kind -> kind.label().equals(label))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("there is no campaign '" + label
+                            + "': there are "
+                            + Arrays.stream(values()).map(CrashKind::label).collect(Collectors.joining(", ")))));
+        }
+        if (kinds.size() > 1 && !kinds.stream().allMatch(CrashKind::hasNodes)) {
+            throw new IllegalArgumentException("only campaigns with nodes can take turns: " + list);
+        }
+        return kinds;
+    }
+}

@@ -1,0 +1,63 @@
+package dev.huck.system.crash;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** What came of a cycle, by name; a line of the ledger. Names that end in {@code -ms} are times, all others counts. */
+final class Figures {
+    /** How many promises were broken. */
+    static final String VIOLATIONS = "violations";
+
+    private final Map<String, Long> values = new LinkedHashMap<>();
+
+    /** Adds one; they keep their order. */
+    Figures with(String name, long value) {
+        values.put(name, value);
+        return this;
+    }
+
+    long get(String name) {
+        return values.getOrDefault(name, 0L);
+    }
+
+    /** Reads {@code name=value} from a line. */
+    static Figures parse(String line) {
+        Figures figures = new Figures();
+        for (String word : line.split(" ")) {
+            int equals = word.indexOf('=');
+            if (equals < 0) {
+                throw new IllegalArgumentException("no figure: '" + word + "' in '" + line + "'");
+            }
+            figures.with(word.substring(0, equals), Long.parseLong(word.substring(equals + 1)));
+        }
+        return figures;
+    }
+
+    @Override
+    public String toString() {
+        List<String> words = new ArrayList<>();
+        values.forEach((name, value) -> words.add(name + "=" + value));
+        return String.join(" ", words);
+    }
+
+    /** All cycles in a line: the sum of each count, the median and the worst of each time. */
+    static String summary(List<Figures> cycles) {
+        StringBuilder line = new StringBuilder("cycles=" + cycles.size());
+        if (cycles.isEmpty()) {
+            return line.toString();
+        }
+        for (String name : cycles.get(0).values.keySet()) {
+            long[] sorted =
+                    cycles.stream().mapToLong(cycle -> cycle.get(name)).sorted().toArray();
+            if (name.endsWith("-ms")) {
+                line.append(" " + name + " median=" + sorted[(sorted.length - 1) / 2] + " worst="
+                        + sorted[sorted.length - 1]);
+            } else if (!name.equals("cycle")) {
+                line.append(" " + name + "=" + java.util.Arrays.stream(sorted).sum());
+            }
+        }
+        return line.toString();
+    }
+}

@@ -1,0 +1,289 @@
+package dev.huck.system.crash;
+
+import dev.huck.harness.Home;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Programs;
+import dev.huck.raft.api.Durability;
+import dev.huck.raft.testkit.cli.LedgerFile;
+import dev.huck.system.campaign.CleanEnd;
+import dev.huck.system.campaign.PlantedNodes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Takes the power from nodes, and their disks, again and again, and says what that cost. */
+@Command(
+        name = "huck-crash",
+        mixinStandardHelpOptions = true,
+        version = "huck-crash 0.1",
+        sortOptions = false,
+        usageHelpAutoWidth = true,
+        description = {
+            "Runs a cluster of real processes, each on a small disk of its own, and does the same to it again and"
+                    + " again while clients write and read.",
+            "Exit code 0: it kept its promises; 1: it did not; 2: wrong usage."
+        })
+final class HuckCrash implements Callable<Integer> {
+    private static final Path HOME = Home.root();
+    /** So small that segments end within a cycle. */
+    private static final long SEGMENT_BYTES = 2L << 20;
+
+    private static final List<String> SEGMENT_PROPERTIES =
+            List.of("huck.log.segment.bytes", "huck.log.chronicle.segment-bytes");
+
+    @Option(
+            names = "--campaign",
+            paramLabel = "NAME",
+            description = "what happens: one of those below, or some that take turns, with commas between them"
+                    + " (default: power-all)")
+    private String campaign = "power-all";
+
+    @Option(
+            names = "--backend",
+            paramLabel = "NAME",
+            description = "log store: segment, lmdb, chronicle (default: segment)")
+    private Backend backend = Backend.SEGMENT;
+
+    @Option(names = "--durability", paramLabel = "LEVEL", description = "high, medium, low (default: high)")
+    private Durability durability = Durability.HIGH;
+
+    @Option(
+            names = "--cycles",
+            paramLabel = "N",
+            description = "how often in all, what the ledger holds included (default: 10)")
+    private int cycles = 10;
+
+    @Option(names = "--nodes", paramLabel = "N", description = "nodes of the cluster (default: as the campaign wants)")
+    private int nodes;
+
+    @Option(
+            names = "--load",
+            paramLabel = "MS",
+            description =
+                    "how long clients write before it happens; milliseconds (default: 500; 2500 where something may be"
+                            + " lost, to see how much)")
+    private int load = -1;
+
+    @Option(
+            names = "--planted",
+            paramLabel = "BUG",
+            description = "plant a known bug into every node's engine: is it seen? Those of bin/huck-sim --planted")
+    private String planted;
+
+    @Option(
+            names = "--patience",
+            paramLabel = "S",
+            description =
+                    "how long a start, an election or a repair may take; seconds (default: 60): more on a machine that"
+                            + " has much else to do")
+    private int patience = 60;
+
+    @Option(names = "--seed", paramLabel = "S", description = "of the random choices (default: 1)")
+    private long seed = 1;
+
+    @Option(
+            names = "--ledger",
+            paramLabel = "FILE",
+            description = "note there every cycle that is done; the same command again goes on behind it")
+    private Path ledger;
+
+    @Option(
+            names = "--dir",
+            paramLabel = "DIR",
+            description = "for the disks, and for histories in which something is wrong"
+                    + " (default: testing/system-tests/target/campaign/crash)")
+    private Path folder = HOME.resolve("testing/system-tests/target/campaign/crash");
+
+    @Spec
+    private CommandLine.Model.CommandSpec command;
+
+    private enum Backend {
+        SEGMENT,
+        LMDB,
+        CHRONICLE
+    }
+
+    /** As nodes take it. */
+    private static String name(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+
+    public static void main(String[] arguments) {
+        System.exit(commandLine().execute(arguments));
+    }
+
+    static CommandLine commandLine() {
+        CommandLine line = new CommandLine(new HuckCrash()).setCaseInsensitiveEnumValuesAllowed(true);
+        StringBuilder kinds = new StringBuilder("%nCampaigns:%n");
+        for (CrashKind kind : CrashKind.values()) {
+            kinds.append(String.format(Locale.ROOT, "  %-18s%s%%n", kind.label(), kind.about()));
+        }
+        line.getCommandSpec().usageMessage().footer(kinds.toString());
+        return line;
+    }
+
+    @Override
+    public Integer call() throws Exception {
+        List<CrashKind> kinds;
+        try {
+            kinds = CrashKind.parse(campaign);
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(command.commandLine(), e.getMessage());
+        }
+        System.setProperty("huck.patience.seconds", "" + patience);
+        String missing = missing(kinds);
+        if (missing != null) {
+            System.out.println("SKIPPED " + campaign + ": " + missing);
+            return 0;
+        }
+        try (LedgerFile book = ledger == null ? null : LedgerFile.open(ledger)) {
+            return run(kinds, book);
+        }
+    }
+
+    /** Says what a machine lacks for this; null if nothing. */
+    private static String missing(List<CrashKind> kinds) {
+        if (!kinds.get(0).hasNodes()) {
+            return null;
+        }
+        if (!"root".equals(System.getProperty("user.name"))) {
+            return "only root may mount disks";
+        }
+        List<String> programs = new ArrayList<>(List.of("mkfs.ext4", "mount", "umount", "losetup"));
+        if (kinds.contains(CrashKind.SYNC_FAILURE)) {
+            programs.add("strace");
+        }
+        for (String program : programs) {
+            if (!Programs.exists(program)) {
+                return program + " is not on the path";
+            }
+        }
+        return Files.exists(Path.of("/dev/loop-control")) ? null : "there are no loop devices";
+    }
+
+    private int run(List<CrashKind> kinds, LedgerFile book) throws Exception {
+        boolean high = durability == Durability.HIGH;
+        boolean clustered = kinds.get(0).hasNodes();
+        int size = nodes > 0
+                ? nodes
+                : kinds.stream().mapToInt(CrashKind::nodes).max().orElseThrow();
+        int millis = load >= 0 ? load : !high && kinds.contains(CrashKind.POWER_ALL) ? 2500 : 500;
+        String of = " of=" + campaign + " backend=" + name(backend) + " durability=" + name(durability)
+                + (planted == null ? "" : " planted=" + planted)
+                + (clustered ? " nodes=" + size + " load-ms=" + millis : "") + " campaign-seed=" + seed;
+        List<Figures> done = new ArrayList<>();
+        for (String line : book == null ? List.<String>of() : book.lines()) {
+            if (line.endsWith(of)) {
+                done.add(Figures.parse(line.substring(0, line.length() - of.length())));
+            }
+        }
+        int changed = 0;
+        if (done.size() < cycles) {
+            CleanEnd end = new CleanEnd();
+            clear(clustered);
+            try (CrashRun run = clustered ? cluster(kinds, size, millis) : store(kinds.get(0))) {
+                run.start();
+                while (done.size() < cycles && run.isWhole()) {
+                    int number = done.size() + 1;
+                    Figures figures = run.run(number, new Random(seed ^ number * 0x9E3779B97F4A7C15L).nextLong());
+                    done.add(figures);
+                    if (book != null) {
+                        book.add(figures + of);
+                    }
+                    System.out.println(figures);
+                }
+                if (run.isWhole()) {
+                    List<String> keys = run.changed();
+                    keys.forEach(key -> System.out.println("  changed behind its cycle: " + key));
+                    changed = keys.size();
+                }
+            } finally {
+                end.close();
+            }
+        }
+        System.out.println(Figures.summary(done) + of);
+        return changed == 0 && done.stream().allMatch(cycle -> cycle.get(Figures.VIOLATIONS) == 0) ? 0 : 1;
+    }
+
+    /** Removes what earlier runs have left, here and, if this one needs disks of its own, elsewhere. */
+    private void clear(boolean needsDisks) throws IOException {
+        Files.createDirectories(folder);
+        if (needsDisks && missing(List.of(CrashKind.POWER_ALL)) == null) {
+            LeftDisks.sweep();
+        }
+        CleanEnd.clear(folder.resolve("nodes"));
+        CleanEnd.clear(folder.resolve("store"));
+        CleanEnd.clear(folder.resolve("planted"));
+        deleteImages();
+    }
+
+    private CrashRun cluster(List<CrashKind> kinds, int size, int millis) throws Exception {
+        String jvm = NodeProcess.QUICK_JVM + " " + String.join(" ", smallSegments());
+        if (planted != null) {
+            jvm += " " + PlantedNodes.flag(HOME, folder.resolve("planted"), planted);
+        }
+        CrashCluster cluster = new CrashCluster(
+                folder.toAbsolutePath(),
+                jvm,
+                List.of(
+                        "--backend",
+                        name(backend),
+                        "--durability",
+                        name(durability),
+                        "--consistency",
+                        "high",
+                        "--follower-reads",
+                        "--check-invariants",
+                        // Long enough for a machine that does much else: elections cost more than waiting for them.
+                        "--heartbeat",
+                        "200ms",
+                        "--election-timeout-min",
+                        "1s",
+                        "--election-timeout-max",
+                        "2s",
+                        // Several snapshots a cycle, and a log that begins behind them.
+                        "--snapshot-every",
+                        "64kb",
+                        "--log-tail",
+                        "16kb"));
+        return new ClusterRun(kinds, durability, size, millis, folder, cluster);
+    }
+
+    private static List<String> smallSegments() {
+        return SEGMENT_PROPERTIES.stream()
+                .map(property -> "-D" + property + "=" + SEGMENT_BYTES)
+                .toList();
+    }
+
+    private CrashRun store(CrashKind kind) throws Exception {
+        Path log = folder.resolve("store");
+        Files.createDirectories(log);
+        List<String> flags = StoreProcess.quick(folder, name(backend));
+        if (kind == CrashKind.REOPEN) {
+            return new StoreReopens(name(backend), durability, log, flags);
+        }
+        SEGMENT_PROPERTIES.forEach(property -> System.setProperty(property, "" + SEGMENT_BYTES));
+        flags.addAll(smallSegments());
+        return new StoreKills(name(backend), durability, log, flags);
+    }
+
+    private void deleteImages() throws IOException {
+        try (var files = Files.newDirectoryStream(folder, "huck-crash-*")) {
+            for (Path file : files) {
+                if (LeftDisks.isLeft(file)) {
+                    CleanEnd.clear(file);
+                }
+            }
+        }
+    }
+}

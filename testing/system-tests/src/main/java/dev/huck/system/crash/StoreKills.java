@@ -1,0 +1,100 @@
+package dev.huck.system.crash;
+
+import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.spi.LogStore;
+import dev.huck.raft.testkit.log.KilledWriter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+
+/** A process that does nothing but change a log store, killed again and again. */
+final class StoreKills implements CrashRun {
+    private static final int MOST_CHANGES = 60;
+
+    private final String backend;
+    private final Durability durability;
+    private final Path folder;
+    private final List<String> flags;
+    private LogStore store;
+    private long openNanos;
+    private boolean whole = true;
+
+    /**
+     * A run that has not begun.
+     *
+     * @param backend the store's name
+     * @param durability the level
+     * @param folder for the log
+     * @param flags of the process's JVM
+     */
+    StoreKills(String backend, Durability durability, Path folder, List<String> flags) {
+        this.backend = backend;
+        this.durability = durability;
+        this.folder = folder;
+        this.flags = flags;
+    }
+
+    @Override
+    public void start() {}
+
+    @Override
+    public Figures run(int number, long seed) throws Exception {
+        long begin = System.nanoTime();
+        Random random = new Random(seed);
+        KilledWriter writer = new KilledWriter(
+                StoreProcess.provider(backend), folder.resolve("log"), durability, flags, random.nextLong());
+        String killedIn = "";
+        int violations = 0;
+        try {
+            killedIn = writer.run(this::open, this::closeStore, random.nextInt(MOST_CHANGES), () -> {});
+        } catch (IOException | AssertionError e) {
+            // The log stays as it is: that is the finding.
+            whole = false;
+            violations = 1;
+            System.out.println("  " + e);
+        }
+        return new Figures()
+                .with("cycle", number)
+                .with("lost", violations)
+                .with(Figures.VIOLATIONS, violations)
+                .with("in-append", killedIn.equals("Append") ? 1 : 0)
+                .with("in-truncation", killedIn.equals("TruncateSuffix") ? 1 : 0)
+                .with("in-compaction", killedIn.equals("TruncatePrefix") || killedIn.equals("Shrink") ? 1 : 0)
+                .with("in-snapshot", killedIn.equals("Reset") ? 1 : 0)
+                .with("in-sync", killedIn.equals("Sync") ? 1 : 0)
+                .with("open-ms", TimeUnit.NANOSECONDS.toMillis(openNanos))
+                .with("cycle-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin));
+    }
+
+    private LogStore open(Durability level) throws IOException {
+        closeStore();
+        long begin = System.nanoTime();
+        store = StoreProcess.provider(backend).open(folder.resolve("log"), level);
+        openNanos = System.nanoTime() - begin;
+        return store;
+    }
+
+    private void closeStore() throws IOException {
+        if (store != null) {
+            store.close();
+            store = null;
+        }
+    }
+
+    @Override
+    public boolean isWhole() {
+        return whole;
+    }
+
+    @Override
+    public List<String> changed() {
+        return List.of(); // The next cycle has begun with a look at everything.
+    }
+
+    @Override
+    public void close() throws IOException {
+        closeStore();
+    }
+}

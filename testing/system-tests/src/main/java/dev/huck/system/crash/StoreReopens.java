@@ -1,0 +1,106 @@
+package dev.huck.system.crash;
+
+import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogStore;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** A log of a million entries, opened by a process of its own that is then killed; how long does that take? */
+final class StoreReopens implements CrashRun {
+    private static final int ENTRIES = 1_000_000;
+    private static final int BATCH = 1_000;
+    private static final int PAYLOAD_BYTES = 100;
+
+    private final String backend;
+    private final String durability;
+    private final Path log;
+    private final List<String> flags;
+    private long last;
+
+    /**
+     * A run without a log.
+     *
+     * @param backend the store's name
+     * @param durability the level
+     * @param folder for the log
+     * @param flags of the processes' JVMs
+     */
+    StoreReopens(String backend, Durability durability, Path folder, List<String> flags) {
+        this.backend = backend;
+        this.durability = durability.name();
+        this.log = folder.resolve("log");
+        this.flags = flags;
+    }
+
+    @Override
+    public void start() throws IOException {
+        try (LogStore store = StoreProcess.provider(backend).open(log, Durability.LOW)) {
+            while (last < ENTRIES) {
+                List<LogEntry> batch = new ArrayList<>();
+                for (int i = 0; i < BATCH; i++) {
+                    batch.add(new LogEntry(++last, 1, new byte[PAYLOAD_BYTES]));
+                }
+                store.append(batch);
+            }
+            store.sync();
+        }
+    }
+
+    /** The process: says how long the opening took and what the last entry is, adds one, and waits for its end. */
+    public static void main(String[] arguments) throws Exception {
+        long begin = System.nanoTime();
+        LogStore store =
+                StoreProcess.provider(arguments[0]).open(Path.of(arguments[1]), Durability.valueOf(arguments[2]));
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
+        long last = store.last().index();
+        store.append(List.of(new LogEntry(last + 1, 1, new byte[PAYLOAD_BYTES])));
+        System.out.println(millis + " " + last);
+        Thread.sleep(Long.MAX_VALUE);
+    }
+
+    @Override
+    public Figures run(int number, long seed) throws Exception {
+        long begin = System.nanoTime();
+        Process process = StoreProcess.start(flags, StoreReopens.class, backend, log.toString(), durability);
+        String said;
+        try (BufferedReader out = process.inputReader(StandardCharsets.US_ASCII)) {
+            said = out.readLine();
+        } finally {
+            process.destroyForcibly().waitFor();
+        }
+        if (said == null) {
+            throw new IOException("the log can't be opened again: " + log);
+        }
+        String[] words = said.split(" ");
+        long missing = last - Long.parseLong(words[1]);
+        if (missing != 0) {
+            System.out.println("  the last entry should be " + last + ", and is " + words[1]);
+        }
+        last = Long.parseLong(words[1]) + 1;
+        return new Figures()
+                .with("cycle", number)
+                .with("lost", missing)
+                .with(Figures.VIOLATIONS, missing == 0 ? 0 : 1)
+                .with("open-ms", Long.parseLong(words[0]))
+                .with("cycle-ms", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin));
+    }
+
+    @Override
+    public boolean isWhole() {
+        return true;
+    }
+
+    @Override
+    public List<String> changed() {
+        return List.of();
+    }
+
+    @Override
+    public void close() {}
+}

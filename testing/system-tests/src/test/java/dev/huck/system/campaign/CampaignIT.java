@@ -1,0 +1,130 @@
+package dev.huck.system.campaign;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.harness.BinProgram;
+import dev.huck.harness.Programs;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** bin/huck-campaign, as a user calls it: five real processes keep their promises in ten cycles, and bugs are seen. */
+@Tag("long")
+class CampaignIT {
+    private static final String FAULTS =
+            "kill-leader,kill-follower,kill-minority,kill-all,pause-leader,pause-followers,"
+                    + "isolate-leader,bridge,demote,replace";
+
+    @TempDir
+    Path folder;
+
+    private BinProgram start(String[] options, String... more) throws IOException {
+        List<String> arguments =
+                new ArrayList<>(List.of("--dir", folder.resolve("run").toString()));
+        arguments.addAll(Arrays.asList(options));
+        arguments.addAll(Arrays.asList(more));
+        return new BinProgram("huck-campaign", arguments.toArray(String[]::new));
+    }
+
+    @Test
+    void tenCyclesKeepEveryPromiseAlsoWhenTheCampaignItselfIsKilled() throws Exception {
+        String[] options = {
+            "--cycles",
+            "10",
+            "--faults",
+            FAULTS,
+            "--ledger",
+            folder.resolve("ledger").toString()
+        };
+        long killed;
+        try (BinProgram program = start(options)) {
+            killed = program.pid();
+            String before = program.printed("cycle=2 ");
+            assertTrue(before.contains("cycle=2 "), before);
+            program.kill();
+        }
+        List<ProcessHandle> left = nodes();
+        assertEquals(5, left.stream().filter(ProcessHandle::isAlive).count(), "the nodes that it left behind");
+
+        long next;
+        try (BinProgram program = start(options)) {
+            next = program.pid();
+            String all = program.printed("election-timeout=");
+            assertEquals(0, program.awaitExit(), all);
+            assertFalse(all.contains("cycle=2 "), "what is in the ledger is not done again: " + all);
+            assertTrue(all.contains("cycle=3 ") && all.contains("cycles=10 "), all);
+            assertTrue(all.contains(" lost=0 stale=0 violations=0 unavailability "), all);
+        }
+        if (Programs.exists("ip")) {
+            assertFalse(namespaces().contains("huck-" + killed + "-"), "those of the one that was killed");
+            assertFalse(namespaces().contains("huck-" + next + "-"), "its own");
+        }
+        left.addAll(nodes());
+        assertEquals(List.of(), left.stream().filter(ProcessHandle::isAlive).toList());
+    }
+
+    @Test
+    void lossOfWritesThatNoQuorumHoldsIsSeen() throws Exception {
+        // In about one cycle of three nobody writes at the leader that is cut off, and nothing is lost. Then the
+        // campaign goes on.
+        String[] options = {"--nodes", "3", "--faults", "kill-isolated-leader", "--planted", "commit-without-quorum"};
+        String ledger = folder.resolve("ledger").toString();
+        for (int cycles = 2; cycles <= 14; cycles += 2) {
+            try (BinProgram program = start(options, "--cycles", "" + cycles, "--ledger", ledger)) {
+                String all = program.printed("election-timeout=");
+                if (all.startsWith("SKIPPED ")) {
+                    Programs.skip("it takes a partition to see it");
+                }
+                int exit = program.awaitExit();
+                assertTrue(all.contains("cycles="), all);
+                if (all.matches("(?s).*cycles=.* lost=[1-9].*")) {
+                    assertEquals(1, exit, all);
+                    assertTrue(all.contains("NOT_LINEARIZABLE") && all.contains("history: "), all);
+                    return;
+                }
+            }
+        }
+        throw new AssertionError("no loss was seen:\n" + Files.readString(Path.of(ledger)));
+    }
+
+    @Test
+    void staleReadsOfFollowersAreSeenAndACampaignThatIsToldToEndTakesItsNodesAlong() throws Exception {
+        String[] options = {"--nodes", "3", "--cycles", "30", "--faults", "kill-follower"};
+        try (BinProgram program = start(options, "--planted", "follower-reads-own-commit")) {
+            String all = program.printed("stale read ");
+            assertTrue(all.contains("stale read "), all);
+            List<ProcessHandle> nodes = nodes();
+            assertTrue(nodes.size() >= 2, "the next cycle may have killed one, and no more: " + nodes);
+            assertTrue(program.terminate());
+            assertEquals(
+                    List.of(), nodes.stream().filter(ProcessHandle::isAlive).toList());
+        }
+    }
+
+    private static String namespaces() throws IOException {
+        Process list = new ProcessBuilder("ip", "netns", "list").start();
+        return new String(list.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    }
+
+    /** The processes of the nodes that were started last. */
+    private List<ProcessHandle> nodes() throws IOException {
+        List<ProcessHandle> nodes = new ArrayList<>();
+        try (Stream<Path> folders = Files.list(folder.resolve("run").resolve("nodes"))) {
+            for (Path node : folders.toList()) {
+                String pid = Files.readString(node.resolve("pid")).split(" ")[0];
+                ProcessHandle.of(Long.parseLong(pid)).ifPresent(nodes::add);
+            }
+        }
+        return nodes;
+    }
+}

@@ -1,0 +1,194 @@
+package dev.huck.system.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.harness.Checks;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Size;
+import dev.huck.harness.Wire;
+import dev.huck.harness.Writer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Pipeline;
+import redis.clients.jedis.Response;
+import redis.clients.jedis.exceptions.JedisDataException;
+
+/** What is promised when processes die: no acknowledged write is lost, and a new leader soon takes writes. */
+@Tag("long")
+class FailoverIT {
+    private static final int BATCH = 200;
+    /** A few: many more, on five nodes and with other faults, are the business of bin/huck-campaign. */
+    private static final int CYCLES = Size.of("huck.it.cycles", 2, 11);
+
+    /** Times are always printed, but say something only on an idle machine: there, {@code -Dhuck.it.timed=true} checks them. */
+    private static final boolean IS_TIMED = Boolean.getBoolean("huck.it.timed");
+
+    private static final int KEYS = Size.of("huck.it.keys", 1_000, 10_000);
+    /** The random timing's. Processes are not as repeatable as a simulation, but the same waits make the same likely. */
+    private static final long SEED = Long.getLong("huck.it.seed", 1);
+
+    private static final int MOST_WAIT_MILLIS = 500;
+    private static final long MEDIAN_MILLIS = 1_500;
+    private static final long WORST_MILLIS = 4_000;
+    /** Less than the election timeout, counted from the last heartbeat: that rules an election out. */
+    private static final long HAND_OVER_MILLIS = 19_000;
+
+    @TempDir
+    Path folder;
+
+    @Test
+    @Timeout(value = 12, unit = TimeUnit.MINUTES)
+    void leaderThatIsKilledAgainAndAgainLosesNothing() throws Exception {
+        Random random = random();
+        List<Long> gaps = new ArrayList<>();
+        try (ClusterProcesses cluster = new ClusterProcesses(folder, "--consistency", "high").grow(3)) {
+            fillByJedis(cluster.awaitLeader(), "base:", KEYS);
+            try (Writer writer = new Writer("live:", cluster::alive)) {
+                for (int cycle = 1; cycle <= CYCLES; cycle++) {
+                    writer.awaitMore(20);
+                    Thread.sleep(random.nextInt(MOST_WAIT_MILLIS)); // the kill's timing is the test's chance
+                    NodeProcess leader = cluster.awaitLeader();
+                    leader.note("killed in cycle " + cycle);
+                    long killed = System.nanoTime();
+                    leader.kill();
+                    long dead = System.nanoTime(); // a dying leader may still answer; what was sent later it can't
+                    long back = writer.awaitAcknowledgedSince(dead);
+                    gaps.add(TimeUnit.NANOSECONDS.toMillis(back - killed));
+                    leader.start();
+                    cluster.awaitCaughtUp();
+                }
+                writer.stop();
+                Checks.holds(cluster.awaitLeader(), "base:", KEYS);
+                Checks.holds(cluster.awaitLeader(), writer);
+                Checks.showsToRedisCli(cluster.awaitLeader(), "base:", KEYS);
+            }
+            Checks.sameEverywhere(cluster);
+        }
+        long median = median("the leader's kill", gaps);
+        if (IS_TIMED) {
+            assertTrue(median <= MEDIAN_MILLIS, "median of " + gaps);
+            assertTrue(gaps.get(gaps.size() - 1) <= WORST_MILLIS, "worst of " + gaps);
+        }
+    }
+
+    private static Random random() {
+        System.out.println("random timing: to repeat it, -Dhuck.it.seed=" + SEED);
+        return new Random(SEED);
+    }
+
+    /** Sorts and prints. */
+    private static long median(String since, List<Long> millis) {
+        Collections.sort(millis);
+        long median = millis.get(millis.size() / 2);
+        System.out.println(
+                "milliseconds from " + since + " to the next acknowledged write: median " + median + " of " + millis);
+        return median;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"medium", "low"}) // "high" is a campaign's
+    @Timeout(value = 12, unit = TimeUnit.MINUTES)
+    void allThreeKilledAtOnceLoseNothing(String durability) throws Exception {
+        Random random = random();
+        List<Long> gaps = new ArrayList<>();
+        String[] options = {"--consistency", "high", "--durability", durability};
+        try (ClusterProcesses cluster = new ClusterProcesses(folder, options).grow(3)) {
+            Checks.fill(cluster.awaitLeader(), "base:", KEYS);
+            try (Writer writer = new Writer("live:", cluster::nodes)) {
+                for (int cycle = 1; cycle <= Math.max(1, CYCLES / 3); cycle++) {
+                    writer.awaitMore(20);
+                    Thread.sleep(random.nextInt(MOST_WAIT_MILLIS)); // the kill's timing is the test's chance
+                    List<NodeProcess> order = new ArrayList<>(cluster.nodes());
+                    Collections.shuffle(order, random); // who outlives the others by a moment may still acknowledge
+                    long killed = System.nanoTime();
+                    for (NodeProcess node : order) {
+                        node.note("killed with all others in cycle " + cycle);
+                        node.signal("KILL");
+                    }
+                    for (NodeProcess node : cluster.nodes()) {
+                        node.awaitExit();
+                    }
+                    long dead = System.nanoTime();
+                    for (NodeProcess node : cluster.nodes()) {
+                        node.launch();
+                    }
+                    for (NodeProcess node : cluster.nodes()) {
+                        node.awaitListening();
+                    }
+                    long back = writer.awaitAcknowledgedSince(dead);
+                    gaps.add(TimeUnit.NANOSECONDS.toMillis(back - killed));
+                }
+                writer.stop();
+                Checks.holds(cluster.awaitLeader(), "base:", KEYS);
+                Checks.holds(cluster.awaitLeader(), writer);
+            }
+            Checks.sameEverywhere(cluster);
+        }
+        median("the kill of all three at durability " + durability, gaps);
+    }
+
+    @Test
+    void nodeToldToStopHandsOverAndEndsWithZero() throws Exception {
+        // Followers that wait this long before they stand by themselves: who leads sooner was handed the leadership.
+        String[] options = {"--election-timeout-min", "20s", "--election-timeout-max", "30s"};
+        try (ClusterProcesses cluster = new ClusterProcesses(folder, options).grow(3);
+                Writer writer = new Writer("live:", cluster::alive)) {
+            for (int i = 0; i < CYCLES; i++) {
+                writer.awaitMore(20);
+                NodeProcess leader = cluster.awaitLeader();
+                long told = System.nanoTime();
+                assertEquals(0, leader.terminate(), leader.complained());
+                long gone = System.nanoTime();
+                long millis = TimeUnit.NANOSECONDS.toMillis(writer.awaitAcknowledgedSince(gone) - told);
+                assertTrue(millis < HAND_OVER_MILLIS, "an election, and no hand-over: " + millis + " ms");
+                leader.start();
+                cluster.awaitCaughtUp();
+            }
+            writer.stop();
+            Checks.holds(cluster.awaitLeader(), writer);
+        }
+    }
+
+    /** Writes keys by Jedis, as an application does it. */
+    private static void fillByJedis(NodeProcess leader, String prefix, int count) throws Exception {
+        try (Jedis jedis = new Jedis("127.0.0.1", leader.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
+            for (int i = 0; i < count; i += BATCH) {
+                int from = i;
+                int to = Math.min(count, from + BATCH);
+                ClusterProcesses.await("the keys up to " + to, () -> isWritten(jedis, prefix, from, to) ? jedis : null);
+            }
+        }
+    }
+
+    /** False if an election came in between. */
+    private static boolean isWritten(Jedis jedis, String prefix, int from, int to) {
+        List<Response<String>> replies = new ArrayList<>();
+        try (Pipeline pipeline = jedis.pipelined()) {
+            for (int i = from; i < to; i++) {
+                replies.add(pipeline.set(prefix + i, "" + i));
+            }
+        }
+        try {
+            replies.forEach(reply -> assertEquals("OK", reply.get()));
+            return true;
+        } catch (JedisDataException e) {
+            if (Wire.isTransient(e.getMessage())) {
+                return false;
+            }
+            throw e;
+        }
+    }
+}

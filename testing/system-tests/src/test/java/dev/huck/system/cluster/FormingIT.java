@@ -1,0 +1,126 @@
+package dev.huck.system.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Size;
+import dev.huck.raft.testkit.cluster.Ports;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Empty nodes in processes of their own, all started with the same options: they form one cluster. */
+@Tag("long")
+class FormingIT {
+    /** More: {@code -Dhuck.it.forming=100}. */
+    private static final int STARTS = Size.of("huck.it.forming", 1, 10);
+
+    private static final long SEED = Long.getLong("huck.it.seed", 1);
+    private static final int MOST_WAIT_MILLIS = 1_500;
+
+    @TempDir
+    Path folder;
+
+    private static List<Integer> freePorts(int count) {
+        Set<Integer> ports = new TreeSet<>();
+        while (ports.size() < count) {
+            ports.add(Ports.free());
+        }
+        return new ArrayList<>(ports);
+    }
+
+    @Test
+    @Timeout(value = 60, unit = TimeUnit.MINUTES)
+    void threeNodesStartedAtRandomMomentsFormOneClusterAndALateOneJoins() throws Exception {
+        Random random = new Random(SEED);
+        for (int start = 1; start <= STARTS; start++) {
+            List<Integer> free = freePorts(4);
+            // The late one is known to nobody, and knows the others.
+            String known = free.get(0) + "," + free.get(1) + "," + free.get(2);
+            try (ClusterProcesses cluster = new ClusterProcesses(
+                    folder.resolve("start" + start),
+                    () -> new ClusterProcesses.Place("127.0.0.1", free.remove(0), List.of()))) {
+                List<String> options = List.of("-j", known, "--expect", "3");
+                for (int i = 0; i < 3; i++) {
+                    cluster.prepare(options);
+                }
+                for (NodeProcess node : cluster.nodes()) {
+                    node.launch();
+                    Thread.sleep(random.nextInt(MOST_WAIT_MILLIS)); // the test's chance
+                }
+                cluster.awaitVoters(3);
+                cluster.prepare(options).start();
+                cluster.awaitVoters(4);
+                cluster.awaitCaughtUp();
+                Set<String> clusters = new TreeSet<>();
+                for (NodeProcess node : cluster.nodes()) {
+                    clusters.add(node.info("raft").get("raft_cluster_id"));
+                }
+                assertEquals(1, clusters.size(), "seed " + SEED + ", start " + start + ": " + clusters);
+            }
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX) // where all of 127/8 is this machine
+    void aNameWithSeveralAddressesIsEnough() throws Exception {
+        List<String> hosts = new ArrayList<>(List.of("127.0.0.2", "127.0.0.3", "127.0.0.4"));
+        Path names = Files.write(
+                folder.resolve("hosts"),
+                hosts.stream().map(host -> host + " tasks.huck").toList());
+        int port = Ports.free();
+        try (ClusterProcesses cluster =
+                new ClusterProcesses(folder, () -> new ClusterProcesses.Place(hosts.remove(0), port, List.of()))) {
+            cluster.jvm(NodeProcess.QUICK_JVM + " -Djdk.net.hosts.file=" + names);
+            for (int i = 0; i < 3; i++) {
+                cluster.prepare(List.of("-j", "tasks.huck:" + port, "--expect", "3"))
+                        .launch();
+            }
+            cluster.awaitVoters(3);
+            cluster.awaitCaughtUp(); // Two elect a leader, of which the third may not have heard yet.
+            assertEquals(
+                    1,
+                    cluster.nodes().stream()
+                            .map(node -> node.info("raft").get("raft_cluster_id"))
+                            .distinct()
+                            .count());
+        }
+    }
+
+    @Test
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void twoOfThreeFormNoneAndSayForHowManyTheyWait() throws Exception {
+        List<Integer> free = freePorts(3);
+        String known = free.get(0) + "," + free.get(1) + "," + free.get(2);
+        try (ClusterProcesses cluster = new ClusterProcesses(
+                folder, () -> new ClusterProcesses.Place("127.0.0.1", free.remove(0), List.of()))) {
+            List<String> options = List.of("-j", known, "--expect", "3");
+            NodeProcess one = cluster.prepare(options).start();
+            NodeProcess other = cluster.prepare(options).start();
+            String waits = "this node waits for 1 more of 3 nodes; has found " + other.address();
+            ClusterProcesses.await(waits, () -> ("" + one.ask("SET", "a", "b")).contains(waits) ? one : null);
+            assertEquals("0", one.info("raft").get("raft_cluster_id"));
+            cluster.prepare(options).start();
+            cluster.awaitVoters(3);
+            cluster.awaitCaughtUp(); // Two elect a leader, of which the third may not have heard yet.
+
+            // What each start says is ignored once there is a cluster.
+            one.terminate();
+            one.without("--expect").with("--expect", "2").start();
+            cluster.awaitCaughtUp();
+            assertEquals("OK", one.insist("SET", "a", "b"));
+        }
+    }
+}

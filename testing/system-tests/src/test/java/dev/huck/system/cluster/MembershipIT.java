@@ -1,0 +1,328 @@
+package dev.huck.system.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.harness.Checks;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Size;
+import dev.huck.harness.Wire;
+import dev.huck.harness.Writer;
+import dev.huck.raft.testkit.cluster.Ports;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Nodes come and go while others write. */
+@Tag("long")
+class MembershipIT {
+    private static final int KEYS = Size.of("huck.it.many.keys", 5_000, 100_000);
+
+    @TempDir
+    Path folder;
+
+    @Test
+    void fourthNodeJoinsBySnapshotAndTheLeaderLeaves() throws Exception {
+        String[] options = {"--snapshot-every", "1mb", "--log-tail", "16kb"};
+        try (ClusterProcesses cluster = ClusterProcesses.steady(folder, options).grow(3)) {
+            NodeProcess leader = cluster.awaitLeader();
+            Checks.fill(leader, "base:", KEYS);
+            Checks.compact(leader);
+
+            try (Writer writer = new Writer("live:", () -> cluster.nodes().subList(0, 3))) {
+                writer.awaitMore(20);
+                NodeProcess fourth = cluster.add();
+                cluster.awaitVoters(4);
+                assertTrue(
+                        Long.parseLong(fourth.stats().getOrDefault("last_snapshot_index", "0")) > 0,
+                        "it caught up without a snapshot: " + fourth.stats());
+
+                cluster.awaitSettled();
+                NodeProcess leaving = cluster.awaitLeader();
+                assertEquals("OK", leaving.ask("RAFTREMOVEPEER", leaving.address()));
+                long removed = System.nanoTime();
+                ClusterProcesses.await("a leader without the one that left", () -> {
+                    NodeProcess next = cluster.awaitLeader(cluster.others(leaving));
+                    return next.stats().getOrDefault("num_peers", "").equals("2") ? next : null;
+                });
+                writer.awaitAcknowledgedSince(removed);
+                writer.stop();
+
+                NodeProcess next = cluster.awaitLeader(cluster.others(leaving));
+                Checks.holds(next, "base:", KEYS);
+                Checks.holds(next, writer);
+                assertEquals(0, leaving.terminate(), leaving.complained());
+                assertEquals(0, fourth.terminate(), fourth.complained());
+                fourth.start();
+            }
+            Checks.sameEverywhere(cluster); // what came by snapshot too
+        }
+    }
+
+    @Test
+    void aNewNodeGetsItsSnapshotFromTheLearnerAndTheLeaderSendsNone() throws Exception {
+        String[] options = {"--log-tail", "16kb", "--snapshots-from-members"};
+        try (ClusterProcesses cluster = ClusterProcesses.steady(folder, options).grow(1)) {
+            NodeProcess leader = cluster.awaitLeader();
+            NodeProcess learner = cluster.add("--learner");
+            cluster.awaitCaughtUp(); // Else the leader compacts its log before the learner has any of it.
+            Checks.fill(leader, "base:", KEYS);
+            cluster.awaitCaughtUp(); // Or keeps what the learner lacks.
+            Checks.compact(leader);
+            cluster.awaitCaughtUp();
+            Checks.snapshot(learner);
+            NodeProcess third = cluster.add();
+            ClusterProcesses.await(
+                    "two voters",
+                    () -> leader.info("raft")
+                                    .getOrDefault("raft_num_voting_nodes", "")
+                                    .equals("2")
+                            ? leader
+                            : null);
+            assertTrue(Long.parseLong(third.stats().getOrDefault("last_snapshot_index", "0")) > 0, "" + third.stats());
+            assertEquals("0", leader.stats().getOrDefault("sent_install_snapshot", "0"));
+            assertTrue(
+                    Long.parseLong(learner.stats().getOrDefault("sent_install_snapshot", "0")) > 0,
+                    "" + learner.stats());
+            Checks.sameEverywhere(cluster);
+        }
+    }
+
+    @Test
+    void nodeThatJoinedStartsAgainWithTheSameOptions() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(3)) {
+            NodeProcess third = cluster.nodes().get(2);
+            assertEquals(0, third.terminate(), third.complained());
+            third.start();
+            cluster.awaitVoters(3);
+            cluster.awaitCaughtUp();
+            assertEquals(6, ((List<?>) third.ask("RAFTPEERS")).size());
+        }
+    }
+
+    @Test
+    void nodeJoinsThroughAFollower() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(2)) {
+            NodeProcess leader = cluster.awaitLeader();
+            NodeProcess follower = cluster.others(leader).get(0);
+            NodeProcess third =
+                    new NodeProcess(folder.resolve("third"), Ports.free(), List.of("-j", "" + follower.port()));
+            cluster.nodes().add(third.start());
+            cluster.awaitVoters(3);
+        }
+    }
+
+    @Test
+    void commandAtTheWrongNodeIsToldTheRightOne() throws Exception {
+        try (ClusterProcesses cluster =
+                ClusterProcesses.steady(folder, "--redirect", "try").grow(3)) {
+            NodeProcess leader = cluster.awaitLeader();
+            for (NodeProcess follower : cluster.others(leader)) {
+                assertEquals(new Wire.Failure("TRY " + leader.address()), follower.ask("SET", "k", "v"));
+                assertEquals(new Wire.Failure("TRY " + leader.address()), follower.ask("GET", "k"));
+                assertInstanceOf(Wire.Failure.class, follower.ask("RAFTREMOVEPEER", leader.address()));
+            }
+            assertEquals(new Wire.Failure("peer is unknown"), leader.ask("RAFTREMOVEPEER", "127.0.0.1:1"));
+        }
+    }
+
+    @Test
+    void leadershipGoesToTheMemberThatIsNamed() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.steady(folder).grow(2)) {
+            NodeProcess learner = cluster.add("--learner");
+            NodeProcess leader = cluster.awaitLeader();
+            ClusterProcesses.await(
+                    "the learner among the members",
+                    () -> ((List<?>) leader.ask("RAFTPEERS")).size() == 6 ? learner : null); // addresses and roles
+            NodeProcess transferee =
+                    cluster.others(leader).get(cluster.others(leader).get(0) == learner ? 1 : 0);
+            assertEquals(new Wire.Failure("TRY " + leader.address()), transferee.ask("RAFT", "TRANSFER"));
+            assertEquals(new Wire.Failure("peer is unknown"), leader.ask("RAFT", "TRANSFER", "127.0.0.1:1"));
+            assertEquals(
+                    new Wire.Failure("ERR " + learner.address() + " is not a voter, so it can't lead"),
+                    leader.ask("RAFT", "TRANSFER", learner.address()));
+            assertEquals("OK", leader.ask("SET", "k", "v"));
+            assertEquals("OK", leader.ask("RAFT", "TRANSFER", transferee.address()));
+            assertEquals(transferee, cluster.awaitLeader());
+            assertEquals("v", transferee.ask("GET", "k"));
+            assertEquals("OK", transferee.ask("RAFT", "TRANSFER"));
+            assertEquals(leader, cluster.awaitLeader());
+        }
+    }
+
+    @Test
+    void whatIsNoAddressIsRefusedAtOnce() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(1)) {
+            for (String address :
+                    List.of("nonsense", "", "a:b:c", "127.0.0.1:0", "127.0.0.1:65536", "http://127.0.0.1:7481")) {
+                assertEquals(
+                        new Wire.Failure("ERR invalid address '" + address + "': expected host:port"),
+                        cluster.awaitLeader().ask("RAFTADDPEER", address));
+            }
+        }
+    }
+
+    @Test
+    void everyNodeTellsWhatEveryMemberIsEvenWithoutALeader() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(3)) {
+            for (NodeProcess node : cluster.nodes()) {
+                // Any may answer too late.
+                ClusterProcesses.await("every member's role at " + node.address(), () -> {
+                    NodeProcess leading = cluster.awaitLeader();
+                    Map<Object, Object> roles = new TreeMap<>();
+                    cluster.nodes()
+                            .forEach(member -> roles.put(member.address(), member == leading ? "Leader" : "Follower"));
+                    return roles.equals(peers(node)) ? roles : null;
+                });
+            }
+            NodeProcess leader = cluster.awaitLeader();
+            NodeProcess killed = cluster.others(leader).get(0);
+            NodeProcess left = cluster.others(leader).get(1);
+            // A cluster that was in use before. A new one would stop when members of another one call its address.
+            NodeProcess used = new NodeProcess(folder.resolve("stranger"), Ports.free(), List.of());
+            try (used) {
+                used.start();
+                ClusterProcesses.await(
+                        "a write of the stranger", () -> "OK".equals(used.ask("SET", "k", "v")) ? used : null);
+            }
+            killed.kill();
+            leader.kill();
+            try (NodeProcess stranger = used.elsewhere(killed.port()).start()) {
+                assertTrue(stranger.isAlive());
+                // A node that has just started may answer too late, and the one that is left may have been elected
+                // meanwhile.
+                Map<Object, Object> states = ClusterProcesses.await("an answer of the stranger", () -> {
+                    Map<Object, Object> now = peers(left);
+                    return "Timeout".equals(now.get(killed.address())) || "Leader".equals(now.get(left.address()))
+                            ? null
+                            : now;
+                });
+                assertEquals("Timeout", states.get(leader.address()), states::toString);
+                assertEquals("Invalid", states.get(killed.address()), states::toString);
+                assertTrue(Set.of("Follower", "Candidate").contains(states.get(left.address())), states::toString);
+            }
+        }
+    }
+
+    private static Map<Object, Object> peers(NodeProcess node) throws IOException {
+        List<?> list = (List<?>) node.ask("RAFTPEERS");
+        Map<Object, Object> states = new TreeMap<>();
+        for (int i = 0; i < list.size(); i += 2) {
+            states.put(list.get(i), list.get(i + 1));
+        }
+        return states;
+    }
+
+    @Test
+    void wipedVoterIsRefusedByNameAndTakesItsPlaceAgainWhenToldTo() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(3)) {
+            Checks.fill(cluster.awaitLeader(), "base:", 1000);
+            NodeProcess wiped = cluster.nodes().get(2); // It was started with --join.
+            wiped.kill();
+            wipe(wiped.data());
+
+            wiped.launch();
+            assertEquals(1, wiped.awaitExit(), wiped.complained());
+            assertTrue(
+                    wiped.complained().contains("a member with id " + wiped.address() + " exists")
+                            && wiped.complained().contains("--readmit"),
+                    wiped.complained());
+            wipe(wiped.data());
+
+            wiped.start("--readmit");
+            cluster.awaitCaughtUp(); // Until it is admitted, the third voter is the old member.
+            cluster.awaitVoters(3);
+            cluster.awaitSettled();
+            Checks.holds(cluster.awaitLeader(), "base:", 1000);
+            Checks.sameEverywhere(cluster);
+            // What it takes part in from now on counts: the two of them are a quorum without the third.
+            cluster.others(wiped).get(0).kill();
+            NodeProcess leader = cluster.awaitLeader();
+            assertEquals("OK", leader.insist("SET", "after", "all"));
+        }
+    }
+
+    @Test
+    void aCopyOfAMembersDirectoryThatRunsBesideItIsRefusedAndStops() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(3)) {
+            NodeProcess original = cluster.nodes().get(2);
+            assertEquals(0, original.terminate(), original.complained());
+            NodeProcess copy = new NodeProcess(folder.resolve("copy"), Ports.free(), List.of());
+            copy(original.data(), copy.data());
+            original.start();
+            Checks.fill(cluster.awaitLeader(), "base:", 1000);
+            cluster.awaitCaughtUp();
+            try (copy) {
+                copy.launch();
+                assertEquals(3, copy.awaitExit(), copy.complained());
+                assertTrue(copy.complained().contains("this directory is an old copy"), copy.complained());
+            }
+            // Nobody takes it for the member that has moved.
+            cluster.others(original).get(0).kill();
+            NodeProcess leader = cluster.awaitLeader();
+            assertEquals("OK", leader.insist("SET", "after", "all"));
+            assertEquals("after", ((List<?>) leader.insist("KEYS", "after")).get(0));
+            assertTrue(original.isAlive());
+        }
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> all = Files.walk(from)) {
+            for (Path path : all.toList()) {
+                Path target = to.resolve(from.relativize(path));
+                if (Files.isDirectory(path)) {
+                    Files.createDirectories(target);
+                } else {
+                    Files.copy(path, target);
+                }
+            }
+        }
+    }
+
+    private static void wipe(Path directory) throws IOException {
+        try (Stream<Path> all = Files.walk(directory)) {
+            for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(path);
+            }
+        }
+    }
+
+    @Test
+    void nodeThatNeverGotToJoinSaysWhatToDoWhenItIsStartedWithoutTheOption() throws Exception {
+        NodeProcess lost = new NodeProcess(folder.resolve("lost"), Ports.free(), List.of());
+        try (lost;
+                ClusterProcesses cluster = ClusterProcesses.steady(folder).grow(1)) {
+            lost.launch("-j", "" + Ports.free(), "--join-timeout", "100ms");
+            assertEquals(3, lost.awaitExit(), lost.complained());
+            int before = lost.complaints().size();
+            lost.start();
+            List<String> lines = ClusterProcesses.await("a word", () -> {
+                List<String> all = lost.complaints().stream()
+                        .skip(before)
+                        .filter(line -> !line.contains(" * "))
+                        .toList();
+                return all.toString().contains("--join") ? all : null;
+            });
+            assertEquals(1, lines.size(), lost.complained());
+            assertTrue(
+                    lines.get(0).contains("has never joined a cluster")
+                            && lines.get(0).contains("RAFTADDPEER " + lost.address() + " at the leader")
+                            && lines.get(0).contains("empty " + lost.data().toRealPath()),
+                    lines.get(0));
+            // What it says helps, both ways: here the one that needs no restart.
+            assertEquals("OK", cluster.awaitLeader().ask("RAFTADDPEER", lost.address()));
+            cluster.awaitVoters(2);
+        }
+    }
+}

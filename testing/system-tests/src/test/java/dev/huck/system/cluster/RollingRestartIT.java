@@ -1,0 +1,154 @@
+package dev.huck.system.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.Home;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Programs;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.api.StatefulRedisConnection;
+import io.lettuce.core.api.sync.RedisCommands;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Three nodes are restarted one after the other, by the commands in docs/operations.md, each under a client that knows no other node:
+ * Lettuce as it is by default, which connects again and sends again what was not answered. No caller sees an error.
+ */
+@Timeout(600)
+@Tag("long")
+class RollingRestartIT {
+    /** Of each node. */
+    private static final int CALLERS = 3;
+
+    /** Of each caller, between two restarts. */
+    private static final int ANSWERS = 50;
+
+    @TempDir
+    Path folder;
+
+    private final AtomicBoolean stopped = new AtomicBoolean();
+
+    /** Writes and reads its own key, and remembers what went wrong. */
+    private final class Caller extends Thread {
+        private final NodeProcess node;
+        private final AtomicLong answered = new AtomicLong();
+        private volatile long longestNanos;
+        private volatile Throwable error;
+
+        Caller(NodeProcess node, int number) {
+            super("caller " + number + " of " + node.address());
+            setDaemon(true);
+            this.node = node;
+        }
+
+        @Override
+        public void run() {
+            RedisClient client = RedisClient.create("redis://" + node.address());
+            try (StatefulRedisConnection<String, String> connection = client.connect()) {
+                RedisCommands<String, String> commands = connection.sync();
+                while (!stopped.get()) {
+                    long began = System.nanoTime();
+                    String value = "" + answered.get();
+                    assertEquals("OK", commands.set(getName(), value));
+                    assertEquals(value, commands.get(getName()));
+                    longestNanos = Math.max(longestNanos, System.nanoTime() - began);
+                    answered.incrementAndGet();
+                }
+            } catch (RuntimeException | AssertionError e) {
+                error = e;
+            } finally {
+                client.shutdown();
+            }
+        }
+
+        void check() {
+            if (error != null) {
+                throw new AssertionError(getName() + " saw an error after " + answered + " answers", error);
+            }
+        }
+    }
+
+    /** Waits until each caller has got some more answers. */
+    private static void awaitMore(List<Caller> callers) throws Exception {
+        List<Long> goals =
+                callers.stream().map(caller -> caller.answered.get() + ANSWERS).toList();
+        for (int i = 0; i < callers.size(); i++) {
+            Caller caller = callers.get(i);
+            long goal = goals.get(i);
+            ClusterProcesses.await("more answers for the " + caller.getName(), () -> {
+                caller.check();
+                return caller.answered.get() >= goal ? caller : null;
+            });
+        }
+    }
+
+    /** The manual's three lines: stop it, start it as before, and look until it has caught up. */
+    private static void restart(NodeProcess node, ClusterProcesses cluster) throws Exception {
+        List<String> lines = Files.readAllLines(Home.resolve("docs/operations.md")).stream()
+                .dropWhile(line -> !line.startsWith("kill $PID"))
+                .limit(3)
+                .toList();
+        shell(lines.get(0), node);
+        assertEquals(0, node.awaitExit(), node.complained());
+        node.start();
+        long goal = applied(lines.get(2), cluster.awaitLeader());
+        ClusterProcesses.await("the leader's applied_index", () -> applied(lines.get(2), node) >= goal ? node : null);
+    }
+
+    private static long applied(String line, NodeProcess node) throws Exception {
+        List<String> printed = shell(line, node).lines().toList();
+        return Long.parseLong(printed.get(printed.indexOf("applied_index") + 1));
+    }
+
+    private static String shell(String line, NodeProcess node) throws Exception {
+        ProcessBuilder shell = new ProcessBuilder("sh", "-c", line.replace("7481", "" + node.port()));
+        shell.environment().put("PID", "" + node.pid());
+        Process process = shell.redirectErrorStream(true).start();
+        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(0, process.waitFor(), line + ": " + printed);
+        return printed;
+    }
+
+    @Test
+    void callersOfEveryNodeGoOn() throws Exception {
+        Programs.require("redis-cli");
+        List<Caller> callers = new ArrayList<>();
+        try (ClusterProcesses cluster =
+                ClusterProcesses.steady(folder, "--redirect", "forward").grow(3)) {
+            for (NodeProcess node : cluster.nodes()) {
+                for (int i = 0; i < CALLERS; i++) {
+                    Caller caller = new Caller(node, i);
+                    callers.add(caller);
+                    caller.start();
+                }
+            }
+            awaitMore(callers);
+            // The node that leads is restarted too, and maybe the one that follows it as leader.
+            for (NodeProcess node : cluster.nodes()) {
+                restart(node, cluster);
+                awaitMore(callers);
+            }
+            stopped.set(true);
+            for (Caller caller : callers) {
+                caller.join();
+            }
+        }
+        for (Caller caller : callers) {
+            caller.check();
+            System.out.printf(
+                    "%s: %d answers, at most %d ms apart%n",
+                    caller.getName(), caller.answered.get(), caller.longestNanos / 1_000_000);
+        }
+    }
+}

@@ -1,0 +1,153 @@
+package dev.huck.system.crash;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.harness.BinProgram;
+import dev.huck.harness.Programs;
+import dev.huck.harness.Size;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** bin/huck-crash, as a user calls it. */
+@Tag("long")
+class CrashIT {
+    /** Of each campaign; the program itself runs as many as it is told. */
+    private static final int CYCLES = Size.of("huck.it.cycles", 1, 3);
+
+    /** Where the second differs from the first. */
+    private static final int TWO_CYCLES = Math.max(2, CYCLES);
+
+    @TempDir
+    Path folder;
+
+    private BinProgram start(String... options) throws IOException {
+        List<String> arguments =
+                new ArrayList<>(List.of("--dir", folder.resolve("run").toString()));
+        arguments.addAll(Arrays.asList(options));
+        return new BinProgram("huck-crash", arguments.toArray(String[]::new));
+    }
+
+    /** Runs it to its end and returns what it printed. */
+    private String run(int exit, String... options) throws Exception {
+        try (BinProgram program = start(options)) {
+            String all = program.printed("cycles=");
+            if (all.startsWith("SKIPPED ")) {
+                Programs.skip(all.strip());
+            }
+            assertEquals(exit, program.awaitExit(), all);
+            return all;
+        }
+    }
+
+    /** Of a single one, so that nobody else has what it acknowledged; three come below. */
+    @Test
+    void powerCutsOfAllNodesLoseNothingAtHighAlsoWhenTheLaboratoryItselfIsKilled() throws Exception {
+        String[] options = {
+            "--nodes",
+            "1",
+            "--cycles",
+            "" + TWO_CYCLES,
+            "--ledger",
+            folder.resolve("ledger").toString()
+        };
+        try (BinProgram program = start(options)) {
+            String before = program.printed("cycle=1 ");
+            if (before.startsWith("SKIPPED ")) {
+                Programs.skip(before.strip());
+            }
+            assertTrue(before.contains("cycle=1 "), before);
+            program.kill();
+        }
+        assertEquals(2, mounts(), "what it left behind: a disk, and the folder that it is in");
+
+        String all = run(0, options);
+        assertFalse(all.contains("cycle=1 "), "what is in the ledger is not done again: " + all);
+        assertTrue(all.contains("cycle=2 ") && all.contains("cycles=" + TWO_CYCLES + " "), all);
+        assertTrue(all.matches("(?s).*cycles=" + TWO_CYCLES + " .* lost=0 violations=0 .*"), all);
+        assertNothingLeft();
+    }
+
+    /** With the default seed, the first cycle hits a follower. */
+    @Test
+    void powerCutsOfTheLeaderOrOfAnotherLoseNothing() throws Exception {
+        assertNothingIsLost("power-one,power-minority", CYCLES, "--nodes", "3");
+    }
+
+    /** With the default seed, first a follower's and then the leader's. */
+    @Test
+    void aDiskThatStandsStillCostsNoWrite() throws Exception {
+        assertNothingIsLost("stall", TWO_CYCLES);
+    }
+
+    /** Nobody else has what this node acknowledged. */
+    @Test
+    void aFullDiskAndAKilledNodeLoseNothing() throws Exception {
+        assertNothingIsLost("full-disk,kill", CYCLES, "--nodes", "1");
+    }
+
+    @Test
+    void aLargeLogOpensAgainAfterItsProcessWasKilled() throws Exception {
+        assertNothingIsLost("reopen", TWO_CYCLES);
+    }
+
+    private void assertNothingIsLost(String campaigns, int each, String... options) throws Exception {
+        int cycles = each * campaigns.split(",").length;
+        List<String> all = new ArrayList<>(List.of("--campaign", campaigns, "--cycles", "" + cycles, "--load", "200"));
+        all.addAll(Arrays.asList(options));
+        String printed = run(0, all.toArray(String[]::new));
+        assertTrue(printed.matches("(?s).*cycles=" + cycles + " (.* )?lost=0 violations=0 .*"), printed);
+        assertNothingLeft();
+    }
+
+    /** Nobody else has what this node acknowledges. */
+    @Test
+    void aSyncThatFailsIsTheLastWordOfANode() throws Exception {
+        int cycles = Math.max(3, CYCLES); // Three kinds of syncs take turns.
+        String all = run(0, "--cycles", "" + cycles, "--nodes", "1", "--campaign", "sync-failure");
+        assertTrue(all.contains(".log1 is to fail"), all);
+        assertTrue(all.matches("(?s).*cycles=" + cycles + " .* lost=0 violations=0 .*"), all);
+    }
+
+    /** Chronicle leaves all writing to the operating system then, so much is lost. */
+    @Test
+    void powerIsReallyCutAndBelowHighTheEndOfWhatWasAcknowledgedIsGone() throws Exception {
+        String all = run(0, "--cycles", "1", "--backend", "chronicle", "--durability", "low");
+        assertTrue(all.matches("(?s).*cycles=1 .* lost=[1-9]\\d* violations=0 .*"), all);
+    }
+
+    private long mounts() throws IOException {
+        return Files.readAllLines(Path.of("/proc/mounts")).stream()
+                .filter(line -> line.contains(folder.toString()))
+                .count();
+    }
+
+    private void assertNothingLeft() throws IOException {
+        assertEquals(0, mounts());
+        try (Stream<Path> files = Files.list(folder.resolve("run"))) {
+            assertEquals(
+                    List.of(),
+                    files.filter(file -> file.getFileName().toString().startsWith("huck-crash-"))
+                            .toList());
+        }
+        try (Stream<Path> devices = Files.list(Path.of("/sys/block"))) {
+            for (Path device : devices.toList()) {
+                Path file = device.resolve("loop/backing_file");
+                assertFalse(Files.exists(file) && Files.readString(file).contains(folder.toString()), "" + device);
+            }
+        }
+        assertFalse(ProcessHandle.allProcesses().anyMatch(process -> process.info()
+                .commandLine()
+                .filter(line -> line.contains(folder.toString()))
+                .isPresent()));
+    }
+}

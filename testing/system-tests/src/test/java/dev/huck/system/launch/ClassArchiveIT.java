@@ -1,0 +1,30 @@
+package dev.huck.system.launch;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.huck.harness.NodeProcess;
+import dev.huck.raft.testkit.cluster.Ports;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A real Java takes the archive that bin/clone has made with it. */
+class ClassArchiveIT {
+
+    @Test
+    void nodeStartsFromAnArchiveOfItsClasses(@TempDir Path folder) throws Exception {
+        Path release = Path.of(System.getProperty("java.home"), "release");
+        assumeTrue(Files.exists(release), "this Java does not say which it is");
+        assumeTrue(Files.exists(Path.of("/proc/self/maps")), "this system does not tell what a process maps");
+        try (NodeProcess node =
+                new NodeProcess(folder, Ports.free(), List.of()).jvmAsShipped().start()) {
+            assertEquals("PONG", node.ask("PING"));
+            String maps = Files.readString(Path.of("/proc/" + node.pid() + "/maps"));
+            assertTrue(maps.contains("/example-clone/target/app/classes-"), maps);
+        }
+    }
+}

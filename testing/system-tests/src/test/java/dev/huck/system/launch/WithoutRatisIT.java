@@ -1,0 +1,30 @@
+package dev.huck.system.launch;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.harness.Home;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Test;
+
+/** Those who do not use the second engine do not carry it. */
+class WithoutRatisIT {
+    @Test
+    void jarsOfTheCloneContainNothingOfRatis() throws IOException {
+        List<Path> jars;
+        try (Stream<Path> files = Files.list(Home.resolve("example-clone/target/app/lib"))) {
+            jars = files.toList();
+        }
+        assertFalse(jars.isEmpty());
+        for (Path jar : jars) {
+            try (ZipFile zip = new ZipFile(jar.toFile())) {
+                assertTrue(zip.stream().noneMatch(entry -> entry.getName().contains("/ratis/")), jar + " has Ratis");
+            }
+        }
+    }
+}

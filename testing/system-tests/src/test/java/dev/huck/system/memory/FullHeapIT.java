@@ -1,0 +1,164 @@
+package dev.huck.system.memory;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Wire;
+import dev.huck.raft.testkit.cluster.Ports;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node with little memory is filled until it takes no more: it stays up, serves what it has, and starts again with it. */
+@Timeout(120)
+@Tag("long")
+class FullHeapIT {
+    private static final String SMALL = NodeProcess.QUICK_JVM + " -Xmx64m";
+    private static final String VALUE = "v".repeat(200_000);
+
+    /** Writes until that is refused; says how many values are there then. */
+    private static int fill(NodeProcess node, int from) throws Exception {
+        for (int i = from; i < 1_000; i++) {
+            Object reply;
+            try {
+                reply = node.ask("SET", "key" + i, VALUE);
+            } catch (IOException e) {
+                throw new AssertionError("the node has ended: " + node.complained(), e);
+            }
+            if (!"OK".equals(reply)) {
+                assertTrue(String.valueOf(reply).contains("OOM command not allowed"), String.valueOf(reply));
+                return i;
+            }
+        }
+        throw new AssertionError("200 MB fit into 64");
+    }
+
+    private static void awaitWrites(NodeProcess node) throws Exception {
+        ClusterProcesses.await(
+                "a write, and the size of the heap",
+                () -> "OK".equals(node.ask("SET", "small", "v"))
+                                && !List.of("heap-size", "0").equals(node.ask("CONFIG", "GET", "heap-size"))
+                        ? node
+                        : null);
+    }
+
+    @Test
+    void whatDoesNotFitIsRefusedAndTheNodeLivesOn(@TempDir Path folder) throws Exception {
+        try (NodeProcess node =
+                new NodeProcess(folder, Ports.free(), List.of()).jvm(SMALL).start()) {
+            awaitWrites(node);
+            String refusal = String.valueOf(node.ask("SETRANGE", "long", 536_870_000, "x"));
+            assertTrue(refusal.contains("half of the heap"), refusal);
+            int keys = fill(node, 0);
+            assertTrue(keys > 50, () -> "only " + keys + " values fit");
+            assertEquals(VALUE, node.ask("GET", "key" + (keys - 1)));
+            node.kill();
+            node.start();
+            ClusterProcesses.await(
+                    "a leader", () -> "Leader".equals(node.stats().get("state")) ? node : null);
+            assertEquals((long) keys + 1, node.ask("DBSIZE"));
+            for (int i = 0; i < keys / 2; i++) {
+                assertEquals(1L, node.ask("DEL", "key" + i));
+            }
+            awaitWrites(node);
+            assertTrue(fill(node, keys) > keys);
+        }
+    }
+
+    @Test
+    void scriptsAreRefusedToo(@TempDir Path folder) throws Exception {
+        Object[] push = {"EVAL", "return redis.call('RPUSH', KEYS[1], ARGV[1])", 1, "queue", VALUE};
+        try (NodeProcess node =
+                new NodeProcess(folder, Ports.free(), List.of()).jvm(SMALL).start()) {
+            awaitWrites(node);
+            ClusterProcesses.await("a script", () -> node.ask("EVAL", "return 1", 0) instanceof Long ? node : null);
+            try (Wire wire = new Wire("127.0.0.1", node.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
+                for (int database = 0; database < 2; database++) {
+                    wire.call("SELECT", database);
+                    repeatUntilRefused(wire, push);
+                    repeatUntilRefused(wire, new Object[] {"MULTI"}, push, new Object[] {"EXEC"});
+                }
+                assertEquals(1L, wire.call("EVAL_RO", "return 1", 0));
+            }
+            assertEquals(1L, node.ask("DEL", "queue"));
+            awaitWrites(node);
+        }
+    }
+
+    @Test
+    void shortCommandsThatMultiplyDataEndNoNode(@TempDir Path folder) throws Exception {
+        try (NodeProcess node =
+                new NodeProcess(folder, Ports.free(), List.of()).jvm(SMALL).start()) {
+            awaitWrites(node);
+            ClusterProcesses.await("a script", () -> node.ask("EVAL", "return 1", 0) instanceof Long ? node : null);
+            List<Object[]> copies = new ArrayList<>();
+            copies.add(new Object[] {"MULTI"});
+            copies.add(new Object[] {"SETRANGE", "long", 4_000_000, "x"});
+            for (int i = 0; i < 100; i++) {
+                copies.add(new Object[] {"BITOP", "NOT", "copy" + i, "long"});
+            }
+            copies.add(new Object[] {"EVAL", "for i = 1, 200 do redis.call('SET', i, ('x'):rep(1e6)) end", 0});
+            copies.add(new Object[] {"EXEC"});
+            try (Wire wire = new Wire("127.0.0.1", node.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
+                assertTrue(wire.pipeline(copies).toString().contains("half of the heap"));
+            }
+            Object keys = node.ask("DBSIZE");
+            node.kill();
+            node.start();
+            ClusterProcesses.await("the same keys", () -> keys.equals(node.ask("DBSIZE")) ? node : null);
+        }
+    }
+
+    @Test
+    void hugeForwardedRepliesAreErrorsAndEndNoNodeOrConnection(@TempDir Path folder) throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.steady(folder)) {
+            cluster.jvm(SMALL);
+            NodeProcess leader = cluster.grow(3).awaitLeader();
+            NodeProcess follower = cluster.others(leader).get(0);
+            assertEquals("OK", follower.insist("SET", "value", VALUE));
+            // From a twentieth of the heap to twice its size, as a reply is copied several times on its way.
+            for (int count : new int[] {15, 50, 75, 150, 600}) {
+                List<Object[]> transaction = new ArrayList<>();
+                transaction.add(new Object[] {"MULTI"});
+                transaction.add(new Object[] {"INCR", "done"});
+                transaction.addAll(Collections.nCopies(count, new Object[] {"GET", "value"}));
+                transaction.add(new Object[] {"EXEC"});
+                try (Wire wire = new Wire("127.0.0.1", follower.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
+                    Object reply = wire.pipeline(transaction).get(count + 2);
+                    assertTrue(
+                            count == 15
+                                    ? reply instanceof List<?> all && all.size() == count + 1
+                                    : reply instanceof Wire.Failure error
+                                            && error.message().startsWith("NOREPLY done, but"),
+                            () -> count + ": " + (reply instanceof Wire.Failure ? reply : "no error"));
+                }
+            }
+            List<Object> read = new ArrayList<>(List.of("MGET"));
+            read.addAll(Collections.nCopies(50, "value"));
+            try (Wire wire = new Wire("127.0.0.1", follower.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
+                wire.call("RAFT", "READ", "MEDIUM"); // Only the leader answers such a read.
+                String reply = String.valueOf(wire.call(read.toArray()));
+                assertTrue(reply.contains("MB that the leader passes to another node"), reply);
+            }
+            assertEquals("5", follower.ask("GET", "done"));
+            assertEquals(3, cluster.alive().size());
+        }
+    }
+
+    private static void repeatUntilRefused(Wire wire, Object[]... commands) throws Exception {
+        for (int i = 0; i < 1_000; i++) {
+            if (wire.pipeline(List.of(commands)).toString().contains("OOM command not allowed")) {
+                return;
+            }
+        }
+        throw new AssertionError("200 MB fit into 64");
+    }
+}

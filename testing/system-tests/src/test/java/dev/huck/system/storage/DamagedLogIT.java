@@ -1,0 +1,235 @@
+package dev.huck.system.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.harness.Checks;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Programs;
+import dev.huck.harness.Size;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Logs are damaged while their nodes are down. These start all the same, and nothing is lost. */
+@Tag("long")
+class DamagedLogIT {
+    private static final String MARK = "a value that is found again in a file";
+    private static final int KEYS = 3_000;
+    private static final List<String> STORES = List.of("segment", "lmdb", "chronicle");
+
+    @TempDir
+    Path folder;
+
+    /** What happens to the file with the end of a log, so that nobody can say any more where it ended. */
+    enum Damage {
+        SEGMENT_CUT_OFF("segment", true, "data that had been synced is missing"),
+        SEGMENT_MISSING("segment", false, "is missing"),
+        LMDB_CUT_OFF("lmdb", true, "goes beyond the end of the file"),
+        LMDB_MISSING("lmdb", false, "is missing");
+
+        final String backend;
+        final boolean leavesFile;
+        final String told;
+
+        Damage(String backend, boolean leavesFile, String told) {
+            this.backend = backend;
+            this.leavesFile = leavesFile;
+            this.told = told;
+        }
+
+        /** Returns the file. */
+        Path happenTo(Path log) throws IOException {
+            Path last = files(log).stream()
+                    .max(Comparator.comparing(Damage::number))
+                    .orElseThrow();
+            if (leavesFile) {
+                try (RandomAccessFile file = new RandomAccessFile(last.toFile(), "rw")) {
+                    file.setLength(8192); // of LMDB the first two pages, and nothing that they lead to
+                }
+            } else {
+                Files.delete(last);
+            }
+            return last;
+        }
+
+        private static long number(Path file) {
+            return Long.parseLong("0" + file.getFileName().toString().replaceFirst("\\D.*", ""));
+        }
+    }
+
+    /** Those with entries. */
+    private static List<Path> files(Path log) throws IOException {
+        try (Stream<Path> files = Files.walk(log)) {
+            return files.filter(file -> file.toString().matches(".*(\\.log1|data\\.mdb|\\.cq4)"))
+                    .toList();
+        }
+    }
+
+    /** In every file and place: LMDB leaves old copies of pages in its file, which nobody reads. */
+    private static void flip(Path log, String value) throws IOException {
+        int found = 0;
+        try (Stream<Path> files = Files.walk(log)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                found += flipIn(file, value.getBytes(StandardCharsets.US_ASCII));
+            }
+        }
+        assertTrue(found > 0, "'" + value + "' is not in " + log);
+    }
+
+    private static int flipIn(Path file, byte[] mark) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        int found = 0;
+        for (int at = 0; at + mark.length <= bytes.length; at++) {
+            if (Arrays.equals(bytes, at, at + mark.length, mark, 0, mark.length)) {
+                bytes[at] ^= 1;
+                found++;
+            }
+        }
+        if (found > 0) {
+            Files.write(file, bytes);
+        }
+        return found;
+    }
+
+    static List<String> storesDamagedEverywhere() {
+        return Size.of(List.of("segment"), STORES);
+    }
+
+    @ParameterizedTest
+    @MethodSource("storesDamagedEverywhere")
+    void everyNodeIsDamagedInAnotherPlaceAndNothingIsLost(String backend) throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(folder, "--backend", backend).grow(3)) {
+            NodeProcess leader = cluster.awaitLeader();
+            for (int i = 1; i <= 3; i++) {
+                Checks.fill(leader, "part " + i + ":", KEYS);
+                assertEquals("OK", leader.insist("SET", "marked " + i, MARK + " number " + i));
+            }
+            cluster.awaitCaughtUp();
+            List<NodeProcess> nodes = cluster.alive();
+            for (NodeProcess node : nodes) {
+                assertEquals(0, node.terminate(), node.complained());
+            }
+            for (int i = 1; i <= 3; i++) {
+                flip(nodes.get(i - 1).data().resolve("log"), MARK + " number " + i);
+            }
+            for (NodeProcess node : nodes) {
+                node.start();
+            }
+            NodeProcess next = cluster.awaitLeader();
+            for (int i = 1; i <= 3; i++) {
+                Checks.holds(next, "part " + i + ":", KEYS);
+                assertEquals(MARK + " number " + i, next.insist("GET", "marked " + i));
+            }
+            for (NodeProcess node : nodes) {
+                ClusterProcesses.awaitRecovered(node);
+                String told = node.complained();
+                assertTrue(told.contains("1 entries are lost here"), told);
+                // It is deleted after the repair has ended.
+                ClusterProcesses.await(
+                        "the remnant to go", () -> Files.exists(node.data().resolve("remnant")) ? null : node);
+                assertFalse(Files.exists(node.data().resolve("log.bad")));
+            }
+        }
+    }
+
+    static List<String> unreadableStores() {
+        return Size.of(List.of("chronicle"), STORES);
+    }
+
+    /** All but the beginning of the log's file is on sectors that can't be read. */
+    @ParameterizedTest
+    @MethodSource("unreadableStores")
+    void whatTheDiskCannotReadComesFromTheOthers(String backend) throws Exception {
+        if (!Programs.exists("strace")) {
+            Programs.skip("strace is not on the path");
+        }
+        try (ClusterProcesses cluster = new ClusterProcesses(folder, "--backend", backend).grow(3)) {
+            NodeProcess leader = cluster.awaitLeader();
+            Checks.fill(leader, "before:", KEYS);
+            if (backend.equals("segment")) {
+                Checks.fill(leader, "more:", KEYS); // Far more than the two reads that succeed.
+            }
+            cluster.awaitCaughtUp();
+            NodeProcess damaged = cluster.others(leader).get(0);
+            assertEquals(0, damaged.terminate(), damaged.complained());
+            List<String> unreadable = new ArrayList<>(List.of("strace", "-D", "-f", "-qq", "-o", "/dev/null"));
+            files(damaged.data().resolve("log")).forEach(file -> unreadable.addAll(List.of("-P", file.toString())));
+            unreadable.addAll(List.of("-e", "trace=read", "-e", "inject=read:error=EIO:when=3+"));
+            damaged.through(unreadable).start();
+            ClusterProcesses.awaitRecovered(damaged);
+            cluster.awaitCaughtUp();
+            String told = damaged.complained();
+            assertTrue(told.contains("can't be read"), told);
+            assertTrue(told.contains("the log of this node is damaged"), told);
+            assertEquals(0, damaged.terminate(), damaged.complained());
+            damaged.through(List.of()).startAt("low");
+            cluster.awaitCaughtUp();
+            Checks.holds(damaged, "before:", KEYS);
+        }
+    }
+
+    static List<Damage> damages() {
+        return Size.of(List.of(Damage.SEGMENT_MISSING, Damage.LMDB_CUT_OFF), List.of(Damage.values()));
+    }
+
+    @ParameterizedTest
+    @MethodSource("damages")
+    void theNodeStartsRecoversAndNothingIsLost(Damage damage) throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(folder, "--backend", damage.backend).grow(3)) {
+            NodeProcess leader = cluster.awaitLeader();
+            assertEquals("OK", leader.insist("SET", "marked", MARK));
+            Checks.fill(leader, "before:", KEYS);
+            cluster.awaitCaughtUp();
+            NodeProcess damaged = cluster.others(leader).get(0);
+            assertEquals(0, damaged.terminate(), damaged.complained());
+            Path file = damage.happenTo(damaged.data().resolve("log"));
+            Checks.fill(leader, "meanwhile:", KEYS);
+
+            // As after a power failure: else a log of segments still knows where it ended.
+            damaged.through(List.of("env", "HUCK_BOOT_ID=another")).start();
+            ClusterProcesses.awaitRecovered(damaged);
+            cluster.awaitCaughtUp();
+            String told = damaged.complained();
+            assertTrue(told.contains("the log of this node is damaged and kept as"), told);
+            assertTrue(told.contains(damage.told), told);
+            assertTrue(Files.isDirectory(damaged.data().resolve("log.bad")));
+            if (damage.leavesFile) {
+                assertTrue(Files.exists(damaged.data().resolve("log.bad").resolve(file.getFileName())));
+            }
+
+            // It is a voter like any other again: without it there would be no leader now.
+            NodeProcess gone = cluster.awaitLeader();
+            if (gone == damaged) {
+                gone = cluster.others(damaged).get(0);
+            }
+            gone.kill();
+            NodeProcess next = cluster.awaitLeader();
+            assertEquals(MARK, next.insist("GET", "marked"));
+            Checks.holds(next, "before:", KEYS);
+            Checks.holds(next, "meanwhile:", KEYS);
+
+            // And it starts as ever from what it has got.
+            assertEquals(0, damaged.terminate(), damaged.complained());
+            damaged.start();
+            cluster.awaitLeader();
+            assertEquals("no", damaged.info("raft").get("raft_recovering"));
+            assertEquals(
+                    told.split("is damaged and kept as", -1).length,
+                    damaged.complained().split("is damaged and kept as", -1).length);
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package dev.huck.system.storage;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.harness.Checks;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.Home;
+import dev.huck.harness.NodeProcess;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes can't go on, and one of them becomes a cluster of its own by {@code bin/huck-log}. */
+@Tag("long")
+class ForceConfigIT {
+    private static final Path PROGRAM = Home.bin("huck-log");
+    private static final Pattern ADVICE = Pattern.compile("huck-log force-config --before (\\S+) DIR");
+    private static final int KEYS = 3_000;
+
+    @TempDir
+    Path folder;
+
+    /** Runs the program as a user does, and returns what it printed. */
+    private static String run(int code, String typed, Object... arguments) throws Exception {
+        List<String> command = new ArrayList<>(List.of(PROGRAM.toString()));
+        Stream.of(arguments).map(Object::toString).forEach(command::add);
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        Map<String, String> environment = builder.environment();
+        environment.keySet().removeIf(key -> key.startsWith("HUCK_"));
+        environment.put("HUCK_BUILD", "never");
+        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        Process process = builder.start();
+        try (OutputStream in = process.getOutputStream()) {
+            in.write(typed.getBytes(StandardCharsets.UTF_8));
+        }
+        String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertEquals(code, process.waitFor(), printed);
+        return printed;
+    }
+
+    private static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted((one, other) -> other.compareTo(one)).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    @Test
+    void theLastOfThreeServesAllThatItHadTwoNewOnesJoinAndAnOldOneDoesNot() throws Exception {
+        try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(3)) {
+            NodeProcess leader = cluster.awaitLeader();
+            Checks.fill(leader, "before:", KEYS);
+            cluster.awaitCaughtUp();
+            NodeProcess survivor = cluster.others(leader).get(0);
+            NodeProcess comesBack = cluster.others(leader).get(1);
+            assertTrue(
+                    run(2, "", "verify", survivor.data()).contains("in use by another process (pid " + survivor.pid()));
+            for (NodeProcess node : cluster.nodes()) {
+                node.kill();
+            }
+            delete(leader.data());
+
+            run(2, "yes\n", "force-config", survivor.data());
+            String said = run(0, "force\n", "force-config", survivor.data());
+            assertTrue(said.contains(comesBack.address()), said);
+            String verified = run(0, "", "verify", survivor.data());
+            assertTrue(verified.matches("(?s).*entries=\\d+ first=1 last=\\d+ term=\\d+ corrupt=0\n"), verified);
+
+            survivor.start();
+            cluster.awaitVoters(1);
+            Checks.holds(survivor, "before:", KEYS);
+            Checks.fill(survivor, "after:", KEYS);
+
+            cluster.add();
+            cluster.add();
+            cluster.awaitVoters(3);
+            cluster.awaitSettled(); // Until then there is no quorum without the survivor.
+
+            // With all its claims to the old cluster, of which it still knows this address.
+            comesBack.start();
+            ClusterProcesses.await(
+                    "a refusal",
+                    () -> survivor.complained().contains("this node belongs to cluster") ? survivor : null);
+            assertTrue(String.valueOf(comesBack.ask("GET", "before:1")).contains("CLUSTERDOWN"));
+            assertEquals("3", survivor.info("raft").get("raft_num_nodes"));
+            comesBack.kill();
+
+            survivor.kill();
+            NodeProcess next = cluster.awaitLeader();
+            Checks.holds(next, "before:", KEYS);
+            Checks.holds(next, "after:", KEYS);
+        }
+    }
+
+    @Test
+    void aScriptThatHoldsUpEveryNodeIsDroppedAndNothingAcknowledgedIsLost() throws Exception {
+        // Lua hashes a number by the sum of its two halves, so these all collide, and each step takes longer than the
+        // last.
+        String script = "redis.call('SET', 'half', 'done') local all = {}"
+                + " for i = 1, 1e6 do all[2 ^ 52 + i * (2 ^ 32 - 1)] = true end";
+        try (ClusterProcesses cluster = ClusterProcesses.steady(folder).grow(3)) {
+            NodeProcess leader = cluster.awaitLeader();
+            NodeProcess survivor = cluster.others(leader).get(0);
+            Checks.fill(leader, "before:", KEYS);
+            ClusterProcesses.await("a script", () -> leader.ask("EVAL", "return 1", 0) instanceof Long ? leader : null);
+            try (Socket client = new Socket(leader.host(), leader.port())) {
+                String commands = "SET earlier 1\r\nEVAL \"" + script + "\" 0\r\nSET later 1\r\n";
+                client.getOutputStream().write(commands.getBytes(StandardCharsets.UTF_8));
+                ClusterProcesses.await(
+                        "advice", () -> ADVICE.matcher(survivor.complained()).find() ? survivor : null);
+            }
+            Matcher advice = ADVICE.matcher(survivor.complained());
+            assertTrue(advice.find());
+            for (NodeProcess node : cluster.nodes()) {
+                node.kill();
+            }
+
+            run(0, "force\n", "force-config", "--before", advice.group(1), survivor.data());
+            run(0, "", "verify", survivor.data());
+            survivor.start();
+            cluster.awaitVoters(1);
+            NodeProcess joined = cluster.add();
+            cluster.awaitVoters(2);
+            Checks.holds(survivor, "before:", KEYS);
+            assertEquals(1L, joined.insist("DEL", "earlier"));
+            assertEquals(0L, joined.insist("EXISTS", "half", "later"));
+        }
+    }
+}
