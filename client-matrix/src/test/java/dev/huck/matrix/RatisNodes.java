@@ -21,7 +21,12 @@ public final class RatisNodes {
     /** No nodes yet. */
     public static ClusterProcesses cluster(Path folder) {
         return new ClusterProcesses(
-                folder, () -> new Place("127.0.0.1", port(), List.of("env", "HUCK_JARS=" + JARS)), "--engine", "ratis");
+                folder,
+                () -> new Place("127.0.0.1", port(), List.of("env", "HUCK_JARS=" + JARS)),
+                "--engine",
+                "ratis",
+                "--join-timeout",
+                "100s");
     }
 
     private static int port() {

@@ -68,26 +68,63 @@ public final class ClusterProcesses implements AutoCloseable {
         Place next() throws Exception;
     }
 
-    /** Starts nodes until there are that many, each joining through the first, and waits until all of them vote and know it. */
+    /**
+     * Starts all missing nodes at once, and waits until that many vote and know it. The first node of a new cluster creates it
+     * and leads; the others join through it, in any order.
+     */
     public ClusterProcesses grow(int size) throws Exception {
-        while (nodes.size() < size) {
-            add();
-        }
+        return orClose(() -> {
+            List<NodeProcess> added = new ArrayList<>();
+            while (nodes.size() < size) {
+                NodeProcess node = prepareJoining();
+                node.launch();
+                added.add(node);
+            }
+            for (NodeProcess node : added) {
+                node.awaitListening();
+            }
+            return awaitComplete(size);
+        });
+    }
+
+    /** The same, but each node votes before the next one starts, so the members are in the order of {@link #nodes}. */
+    public ClusterProcesses growOneByOne(int size) throws Exception {
+        do {
+            grow(Math.min(size, nodes.size() + 1));
+        } while (nodes.size() < size);
+        return this;
+    }
+
+    private ClusterProcesses awaitComplete(int size) throws Exception {
         awaitVoters(size);
         awaitSettled();
         awaitCaughtUp();
         return this;
     }
 
+    /** Kills all nodes after a failure: in {@code try (var cluster = new ClusterProcesses(…).grow(3))} nobody else can. */
+    private ClusterProcesses orClose(Callable<ClusterProcesses> start) throws Exception {
+        try {
+            return start.call();
+        } catch (Exception | AssertionError e) {
+            close();
+            throw e;
+        }
+    }
+
     /** Starts one more node, which joins through the first that is alive, and does not wait until it votes. */
     public NodeProcess add(String... more) throws Exception {
+        return prepareJoining(more).start();
+    }
+
+    private NodeProcess prepareJoining(String... more) throws Exception {
         List<String> all = new ArrayList<>(options);
         all.addAll(List.of(more));
         List<NodeProcess> alive = alive();
-        if (!alive.isEmpty()) {
+        if (!alive.isEmpty() && !all.contains("--discover")) {
             all.addAll(List.of("-j", alive.get(0).address()));
         }
-        return prepare(all).start();
+        return prepare(all);
     }
 
     /** One more node, not started yet, with all its options. */

@@ -40,7 +40,7 @@ final class Campaign implements AutoCloseable {
     }
 
     void start(int size) throws Exception {
-        cluster.grow(size);
+        cluster.growOneByOne(size);
     }
 
     /** What happens in a cycle: every fault once before any happens again. */
