@@ -126,46 +126,6 @@
 
   <build>
     <plugins>
-      <!-- target/campaign/lib: all that bin/huck-campaign needs, one class path. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>campaign-clean</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.directory}/campaign/lib</directory>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>campaign-dependencies</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <skip>${maven.test.skip}</skip>
-              <includeScope>test</includeScope>
-              <outputDirectory>${project.build.directory}/campaign/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- target/huck-VERSION.tar.gz, made of target/app. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -188,18 +148,16 @@
           </execution>
         </executions>
       </plugin>
+      <!-- client-matrix runs some of these tests on the engine of Ratis. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
-            <id>campaign-tests</id>
+            <id>test-jar</id>
             <goals>
               <goal>test-jar</goal>
             </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/campaign/lib</outputDirectory>
-            </configuration>
           </execution>
         </executions>
       </plugin>
