@@ -2,10 +2,12 @@ package dev.huck.example.clone;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.matrix.RatisNodes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /** The same with the engine of Apache Ratis. */
 @EnabledIf(value = "dev.huck.example.clone.RatisCommandsIT#isChosen", disabledReason = "runs with -Dhuck.matrix=ratis")
+@Tag("long")
 class RatisUnsentReplyIT extends UnsentReplyIT {
     @Override
     ClusterProcesses cluster() {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /** The clone on simulated clusters in which much goes wrong, and bugs planted in it that they have to show. */
-@Tag("long")
+@Tag("ci")
 @Timeout(value = 1, unit = TimeUnit.HOURS) // For a thousand seeds.
 class CloneStormTest {
     private static final CommandTable COMMANDS = new CloneMachine().commands();

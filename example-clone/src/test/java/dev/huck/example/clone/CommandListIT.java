@@ -14,10 +14,12 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each command and subcommand of a real redis-server is either the clone's too, or in the manual's list of what is missing. */
+@Tag("ci")
 class CommandListIT {
     private static final Path MANUAL = Path.of("..", "docs", "redis.md");
     private static final String HEADING = "## Commands that are missing";

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code bin/clone follow} at a real redis-server. {@code -Dhuck.follow.keys=1000000 -Dhuck.patience.seconds=600} is the full size. It
  * prints how long writes stood still, which says something only on an idle machine.
  */
+@Tag("ci")
 class FollowIT {
     private static final int KEYS = Integer.getInteger("huck.follow.keys", 3_000);
 
@@ -52,7 +53,6 @@ class FollowIT {
     }
 
     @Test
-    @Tag("long")
     void everyKeyIsEqualAfterTheSwitchThoughLeaderAndFollowWereKilled() throws Exception {
         try (RedisServer redis = new RedisServer(folder, "--repl-backlog-size", "256mb");
                 ClusterProcesses cluster = new ClusterProcesses(folder)) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** HyperLogLogs side by side with a real redis-server: the same estimates, and each reads what the other has written. */
-@Tag("long")
+@Tag("ci")
 class HyperLogLogIT {
     private static final String[] KEYS = {"a", "b", "c", "d"};
 

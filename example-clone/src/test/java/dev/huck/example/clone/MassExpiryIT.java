@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * All keys of three nodes expire within one second, while a client writes. {@code -Dhuck.expiry.keys=1000000} is the full size. It
  * prints how long the slowest write took, which says something only on an idle machine.
  */
-@Tag("long")
+@Tag("ci")
 class MassExpiryIT {
     private static final boolean IS_FULL_SIZE = System.getProperty("huck.expiry.keys") != null;
     private static final int KEYS = Integer.getInteger("huck.expiry.keys", 10_000);

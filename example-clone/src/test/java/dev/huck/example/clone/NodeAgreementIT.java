@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What clients and tools ask of a server rather than of its data: the same replies as those of a real redis-server. */
+@Tag("ci")
 class NodeAgreementIT {
     /** One command a line; both servers are new. */
     private static final String COMMANDS =
@@ -68,7 +69,6 @@ class NodeAgreementIT {
     Path folder;
 
     @Test
-    @Tag("long")
     void serverCommandsGetTheRepliesOfRedis() throws Exception {
         Programs.require("redis-server");
         List<String> theirs = new ArrayList<>();

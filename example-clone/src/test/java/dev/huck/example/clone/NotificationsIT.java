@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Keyspace notifications side by side with those of a real redis-server. */
-@Tag("long")
+@Tag("ci")
 class NotificationsIT {
     private static final int COMMANDS = Integer.getInteger("huck.agreement.commands", 4_000);
     private static final long SEED = Long.getLong("huck.agreement.seed", 42);

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Workers at three nodes with {@code redeliver-after}. */
 @Timeout(180)
-@Tag("long")
+@Tag("ci")
 class RedeliveryIT {
     private static final int JOBS = 100_000;
     private static final int WORKERS = 8;

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The clone's commands side by side with a real redis-server, where there is one: the same replies to the letter. */
-@Tag("long")
+@Tag("ci")
 class RedisAgreementIT {
     private static final int COMMANDS = Integer.getInteger("huck.agreement.commands", 60_000);
     /** This many differences are shown. */

@@ -11,10 +11,12 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code DUMP} and {@code RESTORE} between the clone and a real redis-server. */
+@Tag("ci")
 class RestoreAgreementIT {
     private final DirectNode node = new DirectNode(new CloneMachine());
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the same scripts here and in a real Redis. */
-@Tag("long")
+@Tag("ci")
 class ScriptsAgreementIT {
     @TempDir
     private Path folder;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions and {@code WAIT} while nodes die or stand still. */
-@Tag("long")
+@Tag("ci")
 class TransactionsIT {
     @TempDir
     Path folder;

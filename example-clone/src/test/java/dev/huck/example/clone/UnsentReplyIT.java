@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node is killed while it still has most of the reply to a pop. */
 @Timeout(180)
-@Tag("long")
+@Tag("ci")
 class UnsentReplyIT {
     /** Far longer than the sockets' buffers. */
     static final String JOB = "x".repeat(12 << 20);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that wait for jobs at all nodes, while some leave and leaders are killed, changed and paused. */
 @Timeout(180)
-@Tag("long")
+@Tag("ci")
 class WaitingIT {
     private static final int CLIENTS = 6;
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients of different nodes are served in the order in which they came, although the leader changes. */
 @Timeout(180)
-@Tag("long")
+@Tag("ci")
 class WaitingOrderIT {
     private static final int CLIENTS = 12;
 

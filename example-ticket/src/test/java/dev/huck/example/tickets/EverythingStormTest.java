@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** {@link Everything} on simulated clusters with all faults. {@code -Dhuck.storms=1000} runs more of them. */
-@Tag("long")
+@Tag("ci")
 @Timeout(value = 1, unit = TimeUnit.HOURS) // For a thousand seeds.
 class EverythingStormTest {
     private static Command command(RandomGenerator random) {

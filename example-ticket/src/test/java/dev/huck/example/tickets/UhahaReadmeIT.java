@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The commands of Uhaha's README, given to this ticket server; with ports that are free. */
+@Tag("ci")
 class UhahaReadmeIT {
     private static final List<Process> NODES = new ArrayList<>();
     private static final int[] PORTS = new int[3];

@@ -25,7 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("long")
 class KeyTreeTest {
 
     @ParameterizedTest
@@ -186,6 +185,7 @@ class KeyTreeTest {
 
     @ParameterizedTest
     @ValueSource(longs = {51, 52, 53, 54, 55, 56, 57, 58})
+    @Tag("ci")
     void rangesAreRemovedAndNothingElse(long seed) {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
         KeyTree tree = new KeyTree();
@@ -264,6 +264,7 @@ class KeyTreeTest {
     /** Also in captures, and when nodes are split, joined, copied or dropped whole. */
     @ParameterizedTest
     @ValueSource(longs = {81, 82, 83, 84, 85, 86, 87, 88})
+    @Tag("ci")
     void positionsOfKeysAreKnownWhateverIsDone(long seed) {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
         KeyTree tree = new KeyTree();
@@ -356,6 +357,7 @@ class KeyTreeTest {
     }
 
     @Test
+    @Tag("ci")
     void capturesAreReadByAnotherThreadWhileTheTreeChanges() throws Exception {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(31);
         KeyTree tree = new KeyTree();

@@ -27,7 +27,6 @@ import redis.clients.jedis.Response;
 import redis.clients.jedis.exceptions.JedisDataException;
 
 /** What is promised when processes die: no acknowledged write is lost, and a new leader soon takes writes. */
-@Tag("long")
 class FailoverIT {
     private static final int BATCH = 200;
     /** A few: many more, on five nodes and with other faults, are the business of bin/huck-campaign. */
@@ -101,6 +100,7 @@ class FailoverIT {
     @ParameterizedTest
     @ValueSource(strings = {"medium", "low"}) // "high" is a campaign's
     @Timeout(value = 12, unit = TimeUnit.MINUTES)
+    @Tag("ci")
     void allThreeKilledAtOnceLoseNothing(String durability) throws Exception {
         Random random = random();
         List<Long> gaps = new ArrayList<>();
@@ -141,6 +141,7 @@ class FailoverIT {
     }
 
     @Test
+    @Tag("ci")
     void nodeToldToStopHandsOverAndEndsWithZero() throws Exception {
         // Followers that wait this long before they stand by themselves: who leads sooner was handed the leadership.
         String[] options = {"--election-timeout-min", "20s", "--election-timeout-max", "30s"};

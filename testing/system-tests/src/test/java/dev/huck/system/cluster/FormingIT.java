@@ -22,7 +22,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Empty nodes in processes of their own, all started with the same options: they form one cluster. */
-@Tag("long")
+@Tag("ci")
 class FormingIT {
     /** More: {@code -Dhuck.it.forming=100}. */
     private static final int STARTS = Size.of("huck.it.forming", 1, 10);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that never ask the leader, but nodes that pass their commands on to it, or answer reads themselves. */
 @Timeout(180)
-@Tag("long")
+@Tag("ci")
 class ForwardingIT {
     private static final int CLIENTS = 4;
     private static final int DEPTH = 8;

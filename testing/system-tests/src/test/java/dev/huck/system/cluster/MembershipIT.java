@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes come and go while others write. */
-@Tag("long")
+@Tag("ci")
 class MembershipIT {
     private static final int KEYS = Size.of("huck.it.many.keys", 5_000, 100_000);
 

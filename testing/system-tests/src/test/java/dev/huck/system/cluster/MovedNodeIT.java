@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that are known by their names, as pods are, and have another address after each start. */
-@Tag("long")
+@Tag("ci")
 class MovedNodeIT {
     /** It takes about a second. A JVM would keep the old address for 30 seconds, from a few seconds before this time begins. */
     private static final long PATIENCE = TimeUnit.SECONDS.toNanos(15);

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A leader whose process stands still until long after an election wakes up and believes that it leads. It must not act on that. */
-@Tag("long")
+@Tag("ci")
 class PausedLeaderIT {
     private static final int PAUSE_MILLIS = Size.of("huck.it.pause", 2_000, 10_000);
     private static final int WAITING = 20;

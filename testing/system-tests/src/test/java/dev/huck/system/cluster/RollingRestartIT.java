@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Lettuce as it is by default, which connects again and sends again what was not answered. No caller sees an error.
  */
 @Timeout(600)
-@Tag("long")
+@Tag("ci")
 class RollingRestartIT {
     /** Of each node. */
     private static final int CALLERS = 3;

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Clients that repeat until they have an answer, while leaders are killed: each increment counts once. */
-@Tag("long")
+@Tag("ci")
 class SessionIT {
     /** At least: the clients go on until the last leader that was killed is back. */
     private static final int INCREMENTS = Integer.getInteger("huck.it.increments", 1_000);

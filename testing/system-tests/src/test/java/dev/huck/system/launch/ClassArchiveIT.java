@@ -9,10 +9,12 @@ import dev.huck.raft.testkit.cluster.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real Java takes the archive that bin/clone has made with it. */
+@Tag("ci")
 class ClassArchiveIT {
 
     @Test

@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node with the default options needs neither the other log stores, nor scripts, nor HTTP. Prints the size of the rest. */
+@Tag("ci")
 class FewestJarsIT {
     private static final Pattern NEEDED = Pattern.compile("(example-clone|huck-server|raft-api|raft-core|log-segment"
             + "|transport-redcon|slf4j-api|logback-[a-z]+|picocli"

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A start that can't be ends with one clear line, a code that says so, and nothing damaged. */
-@Tag("long")
+@Tag("ci")
 class StartFailureIT {
     @TempDir
     Path folder;

@@ -10,9 +10,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Those who do not use the second engine do not carry it. */
+@Tag("ci")
 class WithoutRatisIT {
     @Test
     void jarsOfTheCloneContainNothingOfRatis() throws IOException {

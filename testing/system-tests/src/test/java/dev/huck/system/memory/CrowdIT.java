@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  * crowd} measures the same with thousands.
  */
 @Timeout(600)
-@Tag("long")
+@Tag("ci")
 class CrowdIT {
     private static final int SILENT = 600;
     private static final int DEAF = 100;

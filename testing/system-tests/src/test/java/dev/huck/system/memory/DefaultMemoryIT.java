@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** With the launcher's own flags, malformed input makes a node's memory grow by little. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("long")
+@Tag("ci")
 class DefaultMemoryIT {
     private static final long MOST_GROWTH = 64L << 20;
     private static final int CLIENTS = 100;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node with little memory is filled until it takes no more: it stays up, serves what it has, and starts again with it. */
 @Timeout(120)
-@Tag("long")
+@Tag("ci")
 class FullHeapIT {
     private static final String SMALL = NodeProcess.QUICK_JVM + " -Xmx64m";
     private static final String VALUE = "v".repeat(200_000);

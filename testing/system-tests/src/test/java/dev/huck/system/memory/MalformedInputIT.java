@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-@Tag("long")
+@Tag("ci")
 class MalformedInputIT {
     /** A heap of this size for everything: a node that kept what a client sends or announces would soon be out of it. */
     private static final String SMALL_HEAP = "-Xmx80m -XX:+ExitOnOutOfMemoryError"

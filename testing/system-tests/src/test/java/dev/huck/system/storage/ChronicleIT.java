@@ -10,10 +10,12 @@ import dev.huck.raft.testkit.cluster.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes whose log is on Chronicle Queue, as the launcher starts them. */
+@Tag("long")
 class ChronicleIT {
     private static final int KEYS = 3_000;
 

@@ -20,12 +20,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Logs are damaged while their nodes are down. These start all the same, and nothing is lost. */
-@Tag("long")
+@Tag("ci")
 class DamagedLogIT {
     private static final String MARK = "a value that is found again in a file";
     private static final int KEYS = 3_000;
@@ -147,13 +148,23 @@ class DamagedLogIT {
     }
 
     static List<String> unreadableStores() {
-        return Size.of(List.of("chronicle"), STORES);
+        return Size.of(List.of("chronicle"), List.of("lmdb", "chronicle"));
+    }
+
+    @Test
+    void whatTheDiskCannotReadComesFromTheOthers() throws Exception {
+        recoversFromReadErrors("segment");
+    }
+
+    @ParameterizedTest
+    @MethodSource("unreadableStores")
+    @Tag("long")
+    void otherStoresRecoverFromReadErrorsToo(String backend) throws Exception {
+        recoversFromReadErrors(backend);
     }
 
     /** All but the beginning of the log's file is on sectors that can't be read. */
-    @ParameterizedTest
-    @MethodSource("unreadableStores")
-    void whatTheDiskCannotReadComesFromTheOthers(String backend) throws Exception {
+    private void recoversFromReadErrors(String backend) throws Exception {
         if (!Programs.exists("strace")) {
             Programs.skip("strace is not on the path");
         }
@@ -182,13 +193,28 @@ class DamagedLogIT {
         }
     }
 
-    static List<Damage> damages() {
-        return Size.of(List.of(Damage.SEGMENT_MISSING, Damage.LMDB_CUT_OFF), List.of(Damage.values()));
+    static List<Damage> segmentDamages() {
+        return Size.of(List.of(Damage.SEGMENT_MISSING), List.of(Damage.SEGMENT_CUT_OFF, Damage.SEGMENT_MISSING));
+    }
+
+    static List<Damage> lmdbDamages() {
+        return Size.of(List.of(Damage.LMDB_CUT_OFF), List.of(Damage.LMDB_CUT_OFF, Damage.LMDB_MISSING));
     }
 
     @ParameterizedTest
-    @MethodSource("damages")
+    @MethodSource("segmentDamages")
     void theNodeStartsRecoversAndNothingIsLost(Damage damage) throws Exception {
+        recoversFrom(damage);
+    }
+
+    @ParameterizedTest
+    @MethodSource("lmdbDamages")
+    @Tag("long")
+    void aNodeOnLmdbRecoversToo(Damage damage) throws Exception {
+        recoversFrom(damage);
+    }
+
+    private void recoversFrom(Damage damage) throws Exception {
         try (ClusterProcesses cluster = new ClusterProcesses(folder, "--backend", damage.backend).grow(3)) {
             NodeProcess leader = cluster.awaitLeader();
             assertEquals("OK", leader.insist("SET", "marked", MARK));

@@ -14,12 +14,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A disk that is full ends the node, clearly, and costs nothing that was acknowledged. */
-@Tag("long")
+@Tag("ci")
 class DiskFullIT {
     private static final String VALUE = "v".repeat(32 * 1024);
     /** Many times what the small disk holds. */
@@ -28,9 +29,19 @@ class DiskFullIT {
     @TempDir
     Path folder;
 
+    @Test
+    void nodeEndsWithOneClearLineAndKeepsWhatItAcknowledged() throws Exception {
+        check("segment");
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"segment", "lmdb", "chronicle"})
-    void nodeEndsWithOneClearLineAndKeepsWhatItAcknowledged(String backend) throws Exception {
+    @ValueSource(strings = {"lmdb", "chronicle"})
+    @Tag("long")
+    void otherStoresDoTheSame(String backend) throws Exception {
+        check(backend);
+    }
+
+    private void check(String backend) throws Exception {
         Path disk = Files.createDirectory(folder.resolve("disk"));
         if (run("mount", "-t", "tmpfs", "-o", "size=16m", "tmpfs", disk.toString()) != 0) {
             Programs.skip("a small file system can't be mounted: that needs root");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three nodes can't go on, and one of them becomes a cluster of its own by {@code bin/huck-log}. */
-@Tag("long")
+@Tag("ci")
 class ForceConfigIT {
     private static final Path PROGRAM = Home.bin("huck-log");
     private static final Pattern ADVICE = Pattern.compile("huck-log force-config --before (\\S+) DIR");

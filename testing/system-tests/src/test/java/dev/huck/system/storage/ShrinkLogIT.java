@@ -10,19 +10,30 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two snapshots cover the log, and RAFTSHRINKLOG gives back the space that it took. */
-@Tag("long")
+@Tag("ci")
 class ShrinkLogIT {
     private static final int KEYS = 20;
     private static final String VALUE = "v".repeat(500_000);
 
+    @Test
+    void spaceOfWhatSnapshotsCoverIsGivenBackOnRequest(@TempDir Path folder) throws Exception {
+        check("segment", folder);
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"segment", "lmdb", "chronicle"})
-    void spaceOfWhatSnapshotsCoverIsGivenBackOnRequest(String backend, @TempDir Path folder) throws Exception {
+    @ValueSource(strings = {"lmdb", "chronicle"})
+    @Tag("long")
+    void otherStoresDoTheSame(String backend, @TempDir Path folder) throws Exception {
+        check(backend, folder);
+    }
+
+    private static void check(String backend, Path folder) throws Exception {
         List<String> options = List.of("--backend", backend, "--log-tail", "0");
         // Segments can only be deleted as a whole.
         String smallFiles =
