@@ -23,17 +23,10 @@
     <huck.javadoc.internal>true</huck.javadoc.internal>
     <!-- Back-ends are run-time dependencies, which Surefire puts on the class path. -->
     <huck.test.jvm>--enable-native-access=ALL-UNNAMED --add-reads dev.huck.example.clone=ch.qos.logback.classic,ch.qos.logback.core,org.slf4j</huck.test.jvm>
-    <!-- It has the most, and they are the last of the build: nothing else keeps the processors busy. -->
     <it.forks>3</it.forks>
   </properties>
 
   <dependencies>
-    <!-- For the archive alone, in which people run machines of their own. -->
-    <dependency>
-      <groupId>dev.huck</groupId>
-      <artifactId>raft-json</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <dependency>
       <groupId>dev.huck</groupId>
       <artifactId>raft-api</artifactId>
@@ -67,87 +60,10 @@
       <artifactId>script-lua</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <dependency>
-      <groupId>dev.huck</groupId>
-      <artifactId>raft-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.huck</groupId>
-      <artifactId>huck-harness</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Built before, for tests that run nodes of the release. -->
-    <dependency>
-      <groupId>dev.huck</groupId>
-      <artifactId>released</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- For the archive, and for tests that run bin/huck-log. -->
-    <dependency>
-      <groupId>dev.huck</groupId>
-      <artifactId>huck-log</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>redis.clients</groupId>
-      <artifactId>jedis</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.lettuce</groupId>
-      <artifactId>lettuce-core</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <!-- target/huck-VERSION.tar.gz, made of target/app. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-assembly-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>archive</id>
-            <phase>package</phase>
-            <goals>
-              <goal>single</goal>
-            </goals>
-            <configuration>
-              <finalName>huck-${project.version}</finalName>
-              <appendAssemblyId>false</appendAssemblyId>
-              <attach>false</attach>
-              <descriptors>
-                <descriptor>src/archive/archive.xml</descriptor>
-              </descriptors>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- client-matrix runs some of these tests on the engine of Ratis. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -167,4 +83,116 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- In a profile, so that a launcher neither builds nor downloads what only the tests need. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>raft-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>huck-harness</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <!-- Built before, for tests that run nodes of the release. -->
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>released</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+        <dependency>
+          <groupId>com.tngtech.archunit</groupId>
+          <artifactId>archunit</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.awaitility</groupId>
+          <artifactId>awaitility</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>redis.clients</groupId>
+          <artifactId>jedis</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.lettuce</groupId>
+          <artifactId>lettuce-core</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <!-- In a profile, so that a launcher does not build what only the archive has. -->
+    <profile>
+      <id>archive</id>
+      <activation>
+        <property>
+          <name>assembly.skipAssembly</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <!-- For the machines that people run with the archive's huck-server. -->
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>raft-json</artifactId>
+          <scope>provided</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.huck</groupId>
+          <artifactId>huck-log</artifactId>
+          <scope>provided</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <!-- target/huck-VERSION.tar.gz, made of target/app. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-assembly-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>archive</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>single</goal>
+                </goals>
+                <configuration>
+                  <finalName>huck-${project.version}</finalName>
+                  <appendAssemblyId>false</appendAssemblyId>
+                  <attach>false</attach>
+                  <descriptors>
+                    <descriptor>src/archive/archive.xml</descriptor>
+                  </descriptors>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -1,3 +1,4 @@
+# shellcheck shell=bash disable=SC2154
 # What the programs in bin share; sourced by them. $root is the project's folder, $program the name for messages.
 
 # hide_secrets SCRIPT [ARGUMENT…]: everybody on the machine can read a program's arguments. So this starts SCRIPT again without the
@@ -54,9 +55,8 @@ hide_urls() {
   [[ -z $found ]] || exec "$BASH" "$script" "${kept[@]}"
 }
 
-# ensure_built MODULE [FLAG…] -- [OTHER…]: builds MODULE's app, with Maven's FLAGs, when there is none or its sources are
-# newer. OTHERs are the modules that it is made of. $app is the app's folder in target, if not app; $own the folder of MODULE
-# whose sources count, if not src/main.
+# ensure_built MODULE [FLAG…]: builds the module in that folder, with Maven's FLAGs, when it has not been built or its sources are
+# newer. Sets lib to the folder of its jars.
 ensure_built() {
   # In an unpacked archive there is nothing to build.
   if [[ -d $root/lib ]]; then
@@ -65,51 +65,97 @@ ensure_built() {
   fi
   module=$1
   shift
-  build_flags=()
-  while [[ $1 != -- ]]; do
-    build_flags+=("$1")
-    shift
-  done
-  shift
-  parts=("$@" "$module")
-  lib=$root/$module/target/${app:-app}/lib
+  lib=$root/$module/target/app/lib
   if [[ ${HUCK_BUILD:-} == never ]]; then
     is_built || {
       echo "$program: nothing is built, and HUCK_BUILD=never forbids it: leave that out, or run mvn package" >&2
       exit 1
     }
-    return 0
+  elif stale; then
+    mkdir -p "$root/target" "$root/$module/target"
+    # The programs share modules, and those started together build once: the others wait here, and find it done.
+    with_lock "$root/target/build.lock" 3600 build_if_stale "$@" || exit 1
   fi
-  if ! stale; then
-    return 0
-  fi
-  mkdir -p "$root/target" "$root/$module/target"
-  # The programs share modules, and those started together build once: the others wait here, and find it done.
-  exec 9>"$root/target/build.lock"
+}
+
+# with_lock FILE SECONDS COMMAND…: runs COMMAND while no other process holds the lock FILE. Fails after waiting SECONDS for it.
+with_lock() {
+  local lock=$1 timeout=$2 end=$((SECONDS + $2)) status=0
+  shift 2
   if command -v flock >/dev/null; then
-    flock 9
+    {
+      if flock -w "$timeout" 9; then
+        "$@"
+        return
+      fi
+    } 9>"$lock"
+  else
+    lock+=.pid
+    while ((SECONDS < end)); do
+      if try_lock "$lock"; then
+        "$@" || status=$?
+        rm -f "$lock"
+        return "$status"
+      fi
+      sleep 0.2
+    done
   fi
-  if stale; then
-    build
-  fi
-  exec 9>&-
+  echo "$program: another process has held $lock for $timeout seconds; end that process, or delete the file" >&2
+  return 1
 }
 
+# try_lock LINK: a lock without flock. It is a symbolic link to its owner's process id, as a link is created in one step.
+try_lock() {
+  local owner
+  ln -s $$ "$1" 2>/dev/null && return 0
+  owner=$(readlink "$1") || return 1
+  # The link of an owner that has died is removed under a second lock, or two waiters could remove each other's new links.
+  if ! is_other_process "$owner" && try_lock "$1.$owner"; then
+    [[ $(readlink "$1") != "$owner" ]] || rm -f "$1"
+    rm -f "$1.$owner"
+  fi
+  return 1
+}
+
+# kill fails for the processes of other users too.
+is_other_process() {
+  [[ $1 != "$$" ]] && { kill -0 "$1" || ps -p "$1"; } >/dev/null 2>&1
+}
+
+# artifact_id POM: sets artifact to the id of the module itself, which has the least indentation.
+artifact_id() {
+  local line
+  while IFS= read -r line; do
+    if [[ $line == '  <artifactId>'* ]]; then
+      line=${line#*>}
+      artifact=${line%%<*}
+      return 0
+    fi
+  done <"$1"
+}
+
+# has_jar MODULE: whether the jar of the module in that folder is in $lib.
+has_jar() {
+  local artifact=
+  [[ -f $root/$1/pom.xml ]] && artifact_id "$root/$1/pom.xml" && compgen -G "$lib/$artifact-[0-9]*.jar" >/dev/null
+}
+
+# The build empties lib and puts the module's own jar there last, so that one says whether the rest is there.
 is_built() {
-  compgen -G "$lib/$module-*.jar" >/dev/null
+  has_jar "$module"
 }
 
-# The build empties lib and puts the module's own jar there last, so that one says whether the rest is there. A folder
-# counts as a source too: deleting a file from it makes it newer.
+# The sources are those of the modules whose jars the build has put into lib. A folder counts as a source too: deleting a file
+# from it makes it newer.
 stale() {
   is_built || return 0
-  local sources=("$root/pom.xml" "$root/$module/${own:-src/main}")
-  local part
-  for part in huck-bom "${parts[@]}"; do
-    [[ ! -f $root/$part/pom.xml ]] || sources+=("$root/$part/pom.xml")
-    [[ ! -d $root/$part/src/main ]] || sources+=("$root/$part/src/main")
-  done
-  [[ -n $(find "${sources[@]}" -newer "$lib" -print -quit) ]]
+  local sources=("$root/pom.xml" "$root/huck-bom/pom.xml") part
+  while read -r part; do
+    if has_jar "$part"; then
+      sources+=("$root/$part/pom.xml" "$root/$part/src/main")
+    fi
+  done < <(sed -n 's:.*<module>\(.*\)</module>.*:\1:p' "$root/pom.xml")
+  [[ -n $(find "${sources[@]}" -newer "$lib" -print -quit 2>/dev/null) ]]
 }
 
 # Progress, on standard error: standard output belongs to the program.
@@ -120,24 +166,30 @@ progress() {
   ' >&2
 }
 
-build() {
-  command -v mvn >/dev/null || {
-    echo "$program: it has to be built, and mvn (Maven 3.8.7 or later) is not on the path" >&2
-    exit 1
-  }
+build_if_stale() {
+  stale || return 0
   if [[ -d $lib ]]; then
     echo "$program: sources are newer than the build; building" >&2
   else
-    echo "$program: building for the first time; this takes a few minutes" >&2
+    echo "$program: building for the first time" >&2
   fi
+  build "$@"
+}
+
+# build [FLAG…]: only what $module runs, without tests, linters and archives.
+build() {
+  command -v mvn >/dev/null || {
+    echo "$program: it has to be built, and mvn (Maven 3.8.7 or later) is not on the path" >&2
+    return 1
+  }
   local target=$root/$module/target
   # What is edited while the build runs must count as newer than its result.
   touch "$target/build.started"
-  if ! mvn -B -f "$root/pom.xml" -pl "$module" -am "${build_flags[@]}" -Dspotless.check.skip=true package </dev/null 2>&1 |
-    tee "$target/build.log" | progress; then
+  if ! mvn -B -f "$root/pom.xml" -pl "$module" -am -Pquick -Dmaven.test.skip=true -Dassembly.skipAssembly=true "$@" package \
+    </dev/null 2>&1 | tee "$target/build.log" | progress; then
     grep -E '^\[ERROR\]' "$target/build.log" | head -n 20 >&2 || true
     echo "$program: the build failed; all of it is in $target/build.log" >&2
-    exit 1
+    return 1
   fi
   touch -r "$target/build.started" "$lib"
 }
@@ -189,12 +241,8 @@ add_class_archive() {
   # one of their own.
   archive=$folder/classes-$({ cat "$release" && ls -lL "$lib" && echo "$*"; } | cksum | cut -d' ' -f1).jsa
   if [[ ! -e $archive ]]; then
-    # Nodes started together make one; where there is no flock each makes its own, and the last one's stays.
-    {
-      if ! command -v flock >/dev/null || flock -w 60 9; then
-        [[ -e $archive ]] || make_class_archive "$archive" "$@" 9>&-
-      fi
-    } 2>/dev/null 9>"$folder/classes.lock" || true
+    # Nodes started together make one.
+    with_lock "$folder/classes.lock" 60 make_class_archive "$archive" "$@" 2>/dev/null || true
   fi
   # Empty: none could be made, and that is not tried again.
   if [[ -s $archive ]] && (($(java_version) >= 25)); then
@@ -237,6 +285,9 @@ converse() {
 make_class_archive() (
   archive=$1
   shift
+  [[ ! -e $archive ]] || exit 0
+  # The nodes below do not inherit the lock.
+  exec 9>&-
   # This node must not join the cluster of the one to come, nor tell systemd that it is ready.
   unset "${!HUCK_@}" NOTIFY_SOCKET
   folder=$(mktemp -d "$archive.XXXXXX") || exit 1

@@ -14,6 +14,7 @@
       <scope>provided</scope>
       <useProjectArtifact>false</useProjectArtifact>
       <includes>
+        <include>dev.huck:huck-log</include>
         <include>dev.huck:raft-json</include>
         <include>com.fasterxml.jackson*:*</include>
       </includes>

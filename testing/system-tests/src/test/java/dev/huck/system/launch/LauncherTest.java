@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The programs in bin, in a tree of their own, with a Maven and a Java that only write down that they were called. */
@@ -33,6 +35,7 @@ class LauncherTest {
     private Path root;
     private Path programs;
     private Path builds;
+    private String path = System.getenv("PATH");
 
     @BeforeEach
     void makeTree() throws IOException {
@@ -43,10 +46,16 @@ class LauncherTest {
         for (String file : List.of("clone", "huck-sim", "lib/launch.sh")) {
             Files.copy(BIN.resolve(file), root.resolve("bin").resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
         }
-        Files.createDirectories(root.resolve("example-clone/src/main/java"));
-        Files.createDirectories(root.resolve("raft-core/src/main/java"));
-        Files.writeString(root.resolve("pom.xml"), "");
-        Files.writeString(root.resolve("example-clone/pom.xml"), "");
+        StringBuilder modules = new StringBuilder();
+        for (String module : List.of("modules/engine", "raft-testkit", "example-clone")) {
+            modules.append("    <module>").append(module).append("</module>\n");
+            Files.createDirectories(root.resolve(module).resolve("src/main/java"));
+            Files.writeString(
+                    root.resolve(module).resolve("pom.xml"),
+                    "    <artifactId>parent</artifactId>\n  <artifactId>%s</artifactId>\n"
+                            .formatted(module.replace("modules/engine", "raft-core")));
+        }
+        Files.writeString(root.resolve("pom.xml"), modules);
         Files.writeString(source(), "class A {}");
         age(root);
         program(
@@ -58,7 +67,7 @@ class LauncherTest {
                 sleep 0.2
                 rmdir '%2$s/building'
                 for module in example-clone raft-testkit; do
-                  case " $* " in *" $module "*) lib='%2$s'/$module/target/app/lib; mkdir -p "$lib"; touch "$lib/$module-1.jar";; esac
+                  case " $* " in *" $module "*) lib='%2$s'/$module/target/app/lib; mkdir -p "$lib"; touch "$lib/raft-core-1.jar" "$lib/$module-1.jar";; esac
                 done
                 """
                         .formatted(builds, root));
@@ -104,6 +113,35 @@ class LauncherTest {
     }
 
     @Test
+    void newerSourceOfAModuleThatTheProgramDoesNotRunIsNotBuilt() throws Exception {
+        run(folder, List.of(root.resolve("bin/clone").toString()));
+        Path source = Files.writeString(root.resolve("raft-testkit/src/main/java/B.java"), "class B {}");
+        Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(1)));
+        run(folder, List.of(root.resolve("bin/clone").toString()));
+        assertEquals(1, builds());
+    }
+
+    /** Maven builds every module that a pom names, unless the name is in a profile that the launchers turn off. */
+    @ParameterizedTest
+    @ValueSource(strings = {"example-clone", "coordination", "example-ticket", "example-timeseries", "huck-log"})
+    void firstStartBuildsNoModuleThatOnlyTestsNeed(String program) throws IOException {
+        Pattern dependency = Pattern.compile(
+                "\n      <groupId>dev.huck</groupId>\\s*<artifactId>(.*?)</artifactId>(.*?)</dependency>", Pattern.DOTALL);
+        List<String> modules = new ArrayList<>(List.of(program));
+        for (int i = 0; i < modules.size(); i++) {
+            Path pom = Home.resolve(modules.get(i)).resolve("pom.xml");
+            for (MatchResult found :
+                    dependency.matcher(Files.readString(pom)).results().toList()) {
+                assertFalse(
+                        found.group(2).contains("<scope>test"),
+                        "move " + found.group(1) + " into the profile tests of " + pom);
+                modules.add(found.group(1));
+            }
+        }
+        assertTrue(modules.contains("raft-core"), modules::toString);
+    }
+
+    @Test
     void deletedSourceIsBuiltWithout() throws Exception {
         run(folder, List.of(root.resolve("bin/clone").toString()));
         Files.delete(source());
@@ -131,11 +169,10 @@ class LauncherTest {
         assertEquals(1, run.err.lines().count(), run.err);
     }
 
-    @Test
-    void nodesStartedTogetherBuildOnce() throws Exception {
-        if (!Programs.exists("flock")) {
-            Programs.skip("flock is not on the path");
-        }
+    @ParameterizedTest
+    @EnumSource
+    void nodesStartedTogetherBuildOnce(Lock lock) throws Exception {
+        prepare(lock);
         List<Process> starts = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             starts.add(start(folder, List.of(root.resolve("bin/clone").toString()), "" + i));
@@ -147,11 +184,10 @@ class LauncherTest {
         assertEquals(1, builds());
     }
 
-    @Test
-    void programsOfTheSameSourcesBuildOneAfterTheOther() throws Exception {
-        if (!Programs.exists("flock")) {
-            Programs.skip("flock is not on the path");
-        }
+    @ParameterizedTest
+    @EnumSource
+    void programsOfTheSameSourcesBuildOneAfterTheOther(Lock lock) throws Exception {
+        prepare(lock);
         List<Process> starts = List.of(
                 start(folder, List.of(root.resolve("bin/clone").toString()), "clone"),
                 start(folder, List.of(root.resolve("bin/huck-sim").toString()), "huck-sim"));
@@ -377,6 +413,39 @@ class LauncherTest {
         return home;
     }
 
+    private enum Lock {
+        FLOCK,
+        NO_FLOCK,
+        NO_FLOCK_AFTER_A_KILLED_BUILD
+    }
+
+    private void prepare(Lock lock) throws Exception {
+        if (lock == Lock.FLOCK) {
+            if (!Programs.exists("flock")) {
+                Programs.skip("flock is not on the path");
+            }
+            return;
+        }
+        // A path with all programs but flock.
+        Path others = Files.createDirectories(folder.resolve("others"));
+        for (String directory : path.split(":")) {
+            String[] names = Path.of(directory).toFile().list((parent, name) -> !name.equals("flock"));
+            for (String name : names == null ? new String[0] : names) {
+                if (!Files.isSymbolicLink(others.resolve(name))) {
+                    Files.createSymbolicLink(others.resolve(name), Path.of(directory, name));
+                }
+            }
+        }
+        path = others.toString();
+        if (lock == Lock.NO_FLOCK_AFTER_A_KILLED_BUILD) {
+            Process ended = new ProcessBuilder("true").start();
+            ended.waitFor();
+            Files.createSymbolicLink(
+                    Files.createDirectories(root.resolve("target")).resolve("build.lock.pid"),
+                    Path.of("" + ended.pid()));
+        }
+    }
+
     private record Run(int code, String out, String err) {}
 
     private Run run(Path directory, List<String> command) throws Exception {
@@ -395,7 +464,7 @@ class LauncherTest {
                 .redirectError(folder.resolve(name + ".err").toFile());
         Map<String, String> environment = builder.environment();
         environment.keySet().removeIf(key -> key.startsWith("HUCK_") || key.equals("JAVA_HOME"));
-        environment.put("PATH", programs + ":" + environment.get("PATH"));
+        environment.put("PATH", programs + ":" + path);
         return builder.start();
     }
 
@@ -405,7 +474,7 @@ class LauncherTest {
     }
 
     private Path source() {
-        return root.resolve("raft-core/src/main/java/A.java");
+        return root.resolve("modules/engine/src/main/java/A.java");
     }
 
     private long builds() throws IOException {
