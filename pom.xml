@@ -71,6 +71,7 @@
     <!-- How long the tests of a module may take; raise it for campaigns at their full size. -->
     <huck.test.seconds>1800</huck.test.seconds>
     <maven.test.skip>false</maven.test.skip>
+    <maven.deploy.skip>false</maven.deploy.skip>
     <!-- The tags that mvn verify leaves to .ci/run and .ci/long. -->
     <huck.test.excluded>ci,long</huck.test.excluded>
     <!-- A module with a launcher sets the phase to package, and gets target/app/lib. -->
@@ -78,7 +79,7 @@
     <huck.app.groups />
     <huck.recompile.phase>none</huck.recompile.phase>
     <!-- How many unit tests, and how many integration tests, of a module run at once. -->
-    <test.forks>1</test.forks>
+    <test.forks>2</test.forks>
     <it.forks>2</it.forks>
     <huck.javadoc.packages>exported</huck.javadoc.packages>
     <huck.javadoc.types>protected</huck.javadoc.types>
@@ -130,6 +131,8 @@
 
     <!-- Plugins. Those that run on the BOM too are in huck-bom/pom.xml. -->
     <japicmp.version>0.27.0</japicmp.version>
+    <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
+    <license-maven-plugin.version>2.7.1</license-maven-plugin.version>
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
     <maven-compiler-plugin.version>3.16.0</maven-compiler-plugin.version>
     <maven-dependency-plugin.version>3.11.0</maven-dependency-plugin.version>
@@ -550,6 +553,9 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
           <version>${maven-assembly-plugin.version}</version>
+          <configuration>
+            <tarLongFileMode>posix</tarLongFileMode>
+          </configuration>
         </plugin>
 
         <plugin>
@@ -753,7 +759,7 @@
         <module>bench-peers</module>
       </modules>
     </profile>
-    <!-- It has tests only, and needs those of other modules. -->
+    <!-- Modules that are of no use without tests. -->
     <profile>
       <id>client-matrix</id>
       <activation>
@@ -763,6 +769,7 @@
       </activation>
       <modules>
         <module>client-matrix</module>
+        <module>testing/skipped-tests</module>
       </modules>
     </profile>
     <!-- A test that is selected by its name or its tag runs, whatever other tags it has. -->
@@ -971,10 +978,57 @@
         </plugins>
       </build>
     </profile>
+    <!-- mvn -Prelease: the published modules with sources, javadoc and licences, as a Maven repository in target/release. The
+         rest of this profile is in huck-bom/pom.xml. -->
     <profile>
       <id>release</id>
       <build>
+        <defaultGoal>deploy</defaultGoal>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>licence</id>
+                <phase>process-resources</phase>
+                <goals>
+                  <goal>copy-resources</goal>
+                </goals>
+                <configuration>
+                  <resources>
+                    <resource>
+                      <directory>${maven.multiModuleProjectDirectory}</directory>
+                      <includes>
+                        <include>LICENSE</include>
+                        <include>NOTICE</include>
+                      </includes>
+                    </resource>
+                  </resources>
+                  <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>license-maven-plugin</artifactId>
+            <version>${license-maven-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>third-party-licences</id>
+                <phase>process-resources</phase>
+                <goals>
+                  <goal>add-third-party</goal>
+                </goals>
+                <configuration>
+                  <excludedScopes>test,provided</excludedScopes>
+                  <excludedGroups>dev\.huck</excludedGroups>
+                  <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
@@ -982,6 +1036,9 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
+            <configuration>
+              <skip>${maven.deploy.skip}</skip>
+            </configuration>
           </plugin>
         </plugins>
       </build>

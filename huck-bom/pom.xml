@@ -144,4 +144,15 @@
       </plugins>
     </pluginManagement>
   </build>
+
+  <profiles>
+    <!-- See RELEASING.md. -->
+    <profile>
+      <id>release</id>
+      <properties>
+        <altDeploymentRepository>release::file:${maven.multiModuleProjectDirectory}/target/release</altDeploymentRepository>
+        <maven.install.skip>true</maven.install.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -22,8 +22,6 @@
     <huck.javadoc.internal>true</huck.javadoc.internal>
     <huck.lint>all,-requires-automatic,-requires-transitive-automatic</huck.lint>
     <huck.test.jvm>@${project.basedir}/src/main/resources/META-INF/chronicle-jvm.args</huck.test.jvm>
-    <!-- The contract runs twice, and most other modules wait for this one. -->
-    <test.forks>2</test.forks>
   </properties>
 
   <dependencies>

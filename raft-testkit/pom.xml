@@ -20,8 +20,6 @@
     <!-- "exports" would want "requires static transitive org.jspecify", and then nobody without JSpecify could compile
          against this module. -->
     <huck.lint>all,-exports</huck.lint>
-    <!-- A thousand simulated clusters are worth the better compiler. -->
-    <huck.test.compilers />
   </properties>
 
   <dependencies>

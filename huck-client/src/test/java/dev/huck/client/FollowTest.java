@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The leader changes while clients work. */
-@Tag("long")
+@Tag("ci")
 class FollowTest {
     private static final int THREADS = 3;
 

@@ -18,12 +18,14 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A node whose heap is full to the last byte ends, though there is no memory to end with. */
+@Tag("ci")
 class OutOfMemoryTest {
     private static final long PATIENCE_SECONDS = 120;
     private static final String CAUSE = "[^\n]*(out of memory|heap space).*";

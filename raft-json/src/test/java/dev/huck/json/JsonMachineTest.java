@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -153,6 +154,7 @@ class JsonMachineTest {
 
     /** Nodes restored from snapshots must keep the order of the others, and forget what the initial state had. */
     @Test
+    @Tag("ci")
     void machineWeathersTheStorm() {
         Storm.of(JsonMachineTest::words)
                 .commands(JsonMachineTest::said)

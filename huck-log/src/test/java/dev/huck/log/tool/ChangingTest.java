@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code repair}, {@code convert} and {@code force-config}. */
 @SuppressWarnings("try") // to have joined is enough
-@Tag("long")
+@Tag("ci")
 class ChangingTest {
     private static final String MARK = "a word that is found again";
 

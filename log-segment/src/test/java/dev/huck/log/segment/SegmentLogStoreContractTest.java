@@ -4,9 +4,12 @@ import dev.huck.raft.api.spi.LogStoreProvider;
 import dev.huck.raft.testkit.log.LogStoreContract;
 import dev.huck.raft.testkit.log.LogStoreFaults;
 import dev.huck.raft.testkit.log.WatchedStores;
+import java.io.IOException;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
-/** Holds the store to the contract. */
+/** Holds the store to the contract. It is the default store, so the contract's long tests run in {@code .ci/run}. */
 class SegmentLogStoreContractTest extends LogStoreContract {
     /** So small that crashes and failures meet every step of changing segments. */
     private static final int SMALL = 600;
@@ -30,5 +33,26 @@ class SegmentLogStoreContractTest extends LogStoreContract {
     protected Optional<WatchedStores> watched() {
         return Optional.of((directory, durability, steps) ->
                 SegmentLogStore.open(directory, durability, SMALL, new WatchedDisk(steps), Runnable::run));
+    }
+
+    @Override
+    @Test
+    @Tag("ci")
+    public void damageToAnyRecordIsReportedOrDoesNoHarm() throws IOException {
+        super.damageToAnyRecordIsReportedOrDoesNoHarm();
+    }
+
+    @Override
+    @Test
+    @Tag("ci")
+    public void aCrashAtAnyStepLeavesTheStateAfterAPrefixOfTheChangesWithAllThatWasSynced() throws IOException {
+        super.aCrashAtAnyStepLeavesTheStateAfterAPrefixOfTheChangesWithAllThatWasSynced();
+    }
+
+    @Override
+    @Test
+    @Tag("ci")
+    public void aLogOfWhichEveryEntryIsDamagedKeepsItsEnds() throws IOException {
+        super.aLogOfWhichEveryEntryIsDamagedKeepsItsEnds();
     }
 }

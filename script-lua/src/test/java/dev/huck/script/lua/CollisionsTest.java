@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,6 +34,7 @@ class CollisionsTest extends WithEngine {
                 "TEXT for record in text:gmatch('[^,]+') do all[record] = true end",
                 "TEXT text:gsub('([^,]+)', '%1')"
             })
+    @Tag("ci")
     void scriptWithTooManyIsStopped(String script) throws IOException {
         String failure = failure(REST + script.replace("TEXT", TEXT) + " redis.call('after')");
         assertTrue(failure.contains("long strings that differ in only a few bytes"), failure);

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,7 @@ class LuaEngineTest extends WithEngine {
                 "local function spin() while true do end end"
                         + " local function f() pcall(f) while true do pcall(spin) end end f()"
             })
+    @Tag("ci")
     void scriptThatNeverEndsIsStoppedAtTheSamePlaceEachTime(String script) throws IOException {
         assertTrue(failure(script).contains("too many steps"));
         int calls = called.size();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
-@Tag("long")
+@Tag("ci")
 class CertificateChangeTest {
     @TempDir
     Path directory;

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
+@Tag("ci")
 class RaffleTest {
     private static Command command(RandomGenerator random) {
         return random.nextInt(3) == 0 ? Command.of("draw") : Command.of("enter", "guest " + random.nextInt(100));

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("long")
+@Tag("ci")
 class PlantedBugTest {
     private static final List<String> BUG =
             List.of("title: one is two", "file: A.java", "<<<<", "    one();", "====", "    two();", ">>>>");

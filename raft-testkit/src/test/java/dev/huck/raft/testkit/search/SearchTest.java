@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Bounds that are searched in seconds; {@code bin/huck-search} goes farther. */
-@Tag("long")
+@Tag("ci")
 class SearchTest {
 
     private static Search.Result search(Bounds bounds) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Runs that found something once, each a line of {@code failed-runs.txt}, are run in every build. */
-@Tag("long")
+@Tag("ci")
 class CorpusTest {
     static List<String> runs() throws IOException {
         try (InputStream in = CorpusTest.class.getResourceAsStream("failed-runs.txt")) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** More seeds: {@code -Dhuck.forming.seeds=10000}. */
-@Tag("long")
+@Tag("ci")
 class FormingTest {
     private static final long FIRST = Long.getLong("huck.forming.first", 1);
     private static final long SEEDS = Long.getLong("huck.forming.seeds", 150);

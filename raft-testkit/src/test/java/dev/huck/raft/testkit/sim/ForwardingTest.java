@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * <em>ProxyPipeliningFuzz</em> (a reply given to another command) and <em>ErrorTaxonomy</em> (a refusal of what was
  * appended). Every run checks every answer of every client for all three; these are runs that forward.
  */
-@Tag("long")
+@Tag("ci")
 class ForwardingTest {
     private static final int RUNS = 5;
     private static final int TRIED = 40;

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A directory is copied while its node runs, and the copy is started beside it: the original stays, and the copy is refused. */
-@Tag("long")
+@Tag("ci")
 class RunningCopyTest {
     private static final long MILLI = 1_000_000L;
     private static final int RUNS = 12;

@@ -17,7 +17,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("long")
+@Tag("ci")
 class ShrinkerTest {
     /** Fails when crash 2 and pause 1 both happen, late enough. */
     private static List<String> fragile(RunSpec spec) {

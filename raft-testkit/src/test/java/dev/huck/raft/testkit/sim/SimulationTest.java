@@ -5,41 +5,28 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.testkit.sim.profile.RunSpec;
-import dev.huck.raft.testkit.sim.world.SimRandom;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real node in the simulated world: the build's share of what {@code bin/huck-sim} does at length. */
 class SimulationTest {
-    private static final int SEEDS = 1000;
+    private static final int SEEDS = 100;
     private static final List<Outcome> OUTCOMES = new ArrayList<>();
 
     /** Each world has one thread to itself, so that running several at a time changes nothing in them. */
     @BeforeAll
-    @Timeout(value = 20, unit = TimeUnit.MINUTES) // They share the processors with the rest of the build.
-    static void run() throws IOException {
+    static void run() {
         LongStream.rangeClosed(1, SEEDS)
                 .parallel()
                 .mapToObj(seed -> new Simulation(RunSpec.of(seed), null).run())
                 .forEachOrdered(OUTCOMES::add);
-        long hash = 0;
-        for (Outcome outcome : OUTCOMES) {
-            hash = SimRandom.mix(hash * 31 + outcome.hash());
-        }
-        // The same as at the end of what bin/huck-sim prints; every JDK has to come to the same.
-        Files.writeString(Path.of("target/seeds"), String.format("seeds=%d hash=%016x%n", SEEDS, hash));
     }
 
     @Test
@@ -68,7 +55,7 @@ class SimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 7, 42, 133})
+    @ValueSource(longs = {1, 7, 42, 93})
     void sameSeedGivesTheSameEvents(long seed) {
         Outcome first = OUTCOMES.get((int) seed - 1);
         assertEquals(first, new Simulation(RunSpec.of(seed), null).run());

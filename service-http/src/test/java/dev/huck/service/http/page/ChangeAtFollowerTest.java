@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What only the leader can do is passed on to it. */
-@Tag("long")
+@Tag("ci")
 class ChangeAtFollowerTest {
     private static final String ADMIN = "default:a long one";
 

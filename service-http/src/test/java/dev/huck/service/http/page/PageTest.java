@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The page of a real cluster in a real browser. Leaves pictures in {@code target/page}. */
+@Tag("ci")
 class PageTest {
     private static final String MARKUP = "<img/src=x/onerror=document.title='hit'>";
     private static final Path PICTURES = Path.of("target", "page");

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the kinds of faults are worth: one that never happens finds nothing. */
-@Tag("long")
+@Tag("ci")
 class FaultKindTest {
     private static final int SEEDS = 250;
 
