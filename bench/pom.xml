@@ -19,8 +19,9 @@
     <huck.app.phase>package</huck.app.phase>
     <!-- HdrHistogram is an automatic module. -->
     <huck.lint>all,-requires-automatic</huck.lint>
+    <!-- The harness, which requires JUnit optionally, moves that to the module path. -->
     <!-- Back-ends are run-time dependencies: Surefire has them on the module path or on the class path, by what is packaged. -->
-    <huck.test.jvm>--enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=chronicle.core,ALL-UNNAMED --add-exports=java.base/sun.nio.ch=chronicle.core,ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=chronicle.core,ALL-UNNAMED</huck.test.jvm>
+    <huck.test.jvm>--add-reads=dev.huck.bench=org.junit.jupiter.api --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=chronicle.core,ALL-UNNAMED --add-exports=java.base/sun.nio.ch=chronicle.core,ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=chronicle.core,ALL-UNNAMED</huck.test.jvm>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
@@ -31,6 +32,17 @@
     <dependency>
       <groupId>dev.huck</groupId>
       <artifactId>raft-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>huck-harness</artifactId>
+      <!-- Without what only tests need. -->
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

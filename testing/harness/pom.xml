@@ -20,6 +20,7 @@
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <huck.lint>all,-exports</huck.lint>
   </properties>
 
   <dependencies>

@@ -2,8 +2,10 @@ package dev.huck.coordination;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.harness.Await;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -17,17 +19,17 @@ class DiscoverIT {
 
     @Test
     void nodesOfOneNameFormOneCluster() throws Exception {
-        List<String> options = List.of("--discover", UUID.randomUUID().toString(), "--expect", "3");
-        try (Processes cluster = new Processes(folder, 3, options)) {
-            assertEquals("[OK 0]", Shell.text(cluster.ask(cluster.leader(), "BLOB", "PUT", "/found", "yes")));
-            for (int node = 0; node < cluster.size(); node++) {
-                int asked = node;
-                Processes.await("node " + node + " has the value", () -> "[yes 0]".equals(value(cluster, asked)));
+        String[] options = {"--discover", UUID.randomUUID().toString(), "--expect", "3"};
+        try (ClusterProcesses cluster =
+                new ClusterProcesses(folder, options).launcher("coordinator").grow(3)) {
+            assertEquals("[OK 0]", Shell.text(cluster.awaitLeader().result("BLOB", "PUT", "/found", "yes")));
+            for (NodeProcess node : cluster.nodes()) {
+                Await.until("the value at " + node.address(), () -> "[yes 0]".equals(value(node)));
             }
         }
     }
 
-    private static String value(Processes cluster, int node) {
-        return Shell.text(cluster.ask(node, "BLOB", "GET", "/found"));
+    private static String value(NodeProcess node) {
+        return Shell.text(node.result("BLOB", "GET", "/found"));
     }
 }

@@ -3,6 +3,9 @@ package dev.huck.coordination;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Wire;
 import dev.huck.raft.api.Result;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,12 +23,12 @@ class HaretReadmeIT {
     @Test
     void everyLineDoesWhatTheReadmeSays() throws Exception {
         // No election but the one that the test causes: a write at a follower might end in UNKNOWN.
-        List<String> steady = List.of("--election-timeout-min", "2s", "--election-timeout-max", "4s");
-        try (Processes cluster = new Processes(folder, 3, steady)) {
-            int leader = cluster.leader();
-            int follower = (leader + 1) % cluster.size();
+        String[] steady = {"--election-timeout-min", "2s", "--election-timeout-max", "4s"};
+        try (ClusterProcesses cluster =
+                new ClusterProcesses(folder, steady).launcher("coordinator").grow(3)) {
+            NodeProcess leader = cluster.awaitLeader();
+            NodeProcess follower = cluster.others(leader).get(0);
             converse(
-                    cluster,
                     follower,
                     List.of(
                             "list-namespaces", "[default]",
@@ -39,23 +42,20 @@ class HaretReadmeIT {
                             "set intersection /some/set /some/other/node", "[]",
                             "set union /some/set /some/other/node", "[blah hi]"));
             // What redis-cli makes its hints of.
-            String docs = Shell.text(cluster.ask(follower, "COMMAND", "DOCS", "set"));
+            String docs = Shell.text(follower.result("COMMAND", "DOCS", "set"));
             assertTrue(docs.matches(".*set\\|insert .*arguments .*name path .*name value .*"), docs);
-            cluster.kill(leader);
-            cluster.leader();
-            converse(
-                    cluster,
-                    follower,
-                    List.of("enter default", "OK", "set union /some/set /some/other/node", "[blah hi]"));
-            String other = Shell.text(cluster.ask(follower, "enter", "test-ns"));
+            leader.kill();
+            cluster.awaitLeader();
+            converse(follower, List.of("enter default", "OK", "set union /some/set /some/other/node", "[blah hi]"));
+            String other = Shell.text(follower.result("enter", "test-ns"));
             assertTrue(other.startsWith("NOTFOUND a cluster has one namespace, named default"), other);
         }
     }
 
-    private static void converse(Processes cluster, int node, List<String> lines) throws Exception {
-        try (Wire wire = new Wire(cluster.port(node))) {
+    private static void converse(NodeProcess node, List<String> lines) throws Exception {
+        try (Wire wire = new Wire(node.port())) {
             for (int i = 0; i < lines.size(); i += 2) {
-                Result reply = wire.call((Object[]) lines.get(i).split(" "));
+                Result reply = wire.result((Object[]) lines.get(i).split(" "));
                 assertEquals(lines.get(i + 1), Shell.text(reply), lines.get(i));
             }
         }

@@ -1,9 +1,9 @@
 package dev.huck.bench.peers;
 
 import com.google.gson.Gson;
-import dev.huck.bench.cluster.Children;
 import dev.huck.bench.cluster.Machine;
-import dev.huck.bench.cluster.Patience;
+import dev.huck.harness.Await;
+import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -14,11 +14,11 @@ import java.util.List;
 final class PeerCluster implements AutoCloseable {
     private static final int NODES = 3;
 
-    private final Children children;
+    private final ChildProcesses children;
     private final List<PeerProcess> nodes = new ArrayList<>();
     private long commands;
 
-    PeerCluster(Children children, Path folder, Library library) throws IOException {
+    PeerCluster(ChildProcesses children, Path folder, Library library) throws IOException {
         this.children = children;
         List<Integer> ports = Machine.freePorts(NODES);
         try {
@@ -33,7 +33,7 @@ final class PeerCluster implements AutoCloseable {
     }
 
     private PeerProcess leader() throws IOException {
-        return Patience.await("leader", () -> {
+        return Await.retrying("leader", () -> {
             for (PeerProcess node : nodes) {
                 if (Boolean.parseBoolean(node.ask(PeerNode.LEADS))) {
                     return node;
@@ -60,7 +60,7 @@ final class PeerCluster implements AutoCloseable {
     /** Makes sure that every node has applied every command, and each once. */
     void check() throws IOException {
         for (PeerProcess node : nodes) {
-            Patience.await("node that has applied " + commands + " commands", () -> {
+            Await.retrying("node that has applied " + commands + " commands", () -> {
                 String sum = node.ask(PeerNode.SUM);
                 return sum.equals("" + commands) ? sum : null;
             });

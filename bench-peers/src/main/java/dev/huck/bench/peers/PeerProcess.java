@@ -1,6 +1,6 @@
 package dev.huck.bench.peers;
 
-import dev.huck.bench.cluster.Children;
+import dev.huck.harness.ChildProcesses;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -20,7 +20,7 @@ final class PeerProcess {
     private final BufferedReader answers;
 
     /** Starts it with the flags of this JVM, and waits until it runs. */
-    PeerProcess(Children children, Library library, Seat seat) throws IOException {
+    PeerProcess(ChildProcesses children, Library library, Seat seat) throws IOException {
         Files.createDirectories(seat.folder());
         errors = seat.folder().resolve("err");
         List<String> command = new ArrayList<>();

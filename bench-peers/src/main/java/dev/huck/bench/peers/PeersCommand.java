@@ -1,9 +1,9 @@
 package dev.huck.bench.peers;
 
 import dev.huck.bench.baseline.Scratch;
-import dev.huck.bench.cluster.Children;
 import dev.huck.bench.cluster.Machine;
 import dev.huck.bench.report.Home;
+import dev.huck.harness.ChildProcesses;
 import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -132,7 +132,7 @@ public final class PeersCommand implements Callable<Integer> {
     /** One cluster: most is under way first, as it warms up fastest then. */
     private void measure(int round, Library library, PeersReport report) throws IOException {
         Path run = directory.toAbsolutePath().resolve("run"); // Deleted in the end.
-        try (Children children = new Children(new Scratch(run));
+        try (ChildProcesses children = new ChildProcesses(new Scratch(run));
                 PeerCluster cluster = new PeerCluster(children, run, library)) {
             List<Integer> loads = outstanding.stream().sorted((a, b) -> b - a).toList();
             cluster.load(loads.get(0), Duration.ofSeconds(settling != null ? settling : quick ? 10 : 30));

@@ -3,7 +3,7 @@ package dev.huck.bench.peers;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.bench.baseline.Scratch;
-import dev.huck.bench.cluster.Children;
+import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +19,7 @@ class LibraryTest {
     @EnumSource
     void everyNodeAppliesEachCommandOnce(Library library) throws IOException {
         Path data = folder.resolve("nodes");
-        try (Children children = new Children(new Scratch(data));
+        try (ChildProcesses children = new ChildProcesses(new Scratch(data));
                 PeerCluster cluster = new PeerCluster(children, data, library)) {
             assertTrue(cluster.load(16, Duration.ofMillis(500)).perSecond() > 0);
             cluster.check();

@@ -5,6 +5,7 @@ import dev.huck.bench.report.Cell;
 import dev.huck.bench.report.Home;
 import dev.huck.bench.report.Report;
 import dev.huck.bench.report.Results;
+import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,7 +78,7 @@ public final class ClusterCommand implements Callable<Integer> {
             plan = without;
         }
         try (Scratch scratch = setup.scratch();
-                Children children = new Children(scratch)) {
+                ChildProcesses children = new ChildProcesses(scratch)) {
             Map<String, String> about = setup.about(launcher, scratch);
             about.put("run", plan.describe());
             boolean withRedis = RedisServer.isInstalled();

@@ -2,6 +2,8 @@ package dev.huck.bench.cluster;
 
 import dev.huck.bench.load.Question;
 import dev.huck.bench.load.Watch;
+import dev.huck.harness.Await;
+import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,7 +12,7 @@ import java.util.List;
 
 /** A cluster of nodes, started by their launcher. */
 public final class HuckCluster implements Server {
-    private final Children children;
+    private final ChildProcesses children;
     private final Launcher launcher;
     private final Path folder;
     private final List<String> options;
@@ -25,7 +27,7 @@ public final class HuckCluster implements Server {
      * @param size number of nodes
      * @param options for each node
      */
-    public HuckCluster(Children children, Launcher launcher, Path folder, int size, List<String> options)
+    public HuckCluster(ChildProcesses children, Launcher launcher, Path folder, int size, List<String> options)
             throws IOException {
         this.children = children;
         this.launcher = launcher;
@@ -33,9 +35,12 @@ public final class HuckCluster implements Server {
         this.options = List.copyOf(options);
         try {
             while (nodes.size() < size) {
-                add().awaitListening();
+                add();
             }
-            Patience.await("cluster of " + size, () -> isWhole() ? this : null);
+            for (HuckNode node : nodes) {
+                node.awaitListening();
+            }
+            Await.retrying("cluster of " + size, () -> isWhole() ? this : null);
         } catch (IOException e) {
             close();
             throw e;
@@ -84,7 +89,7 @@ public final class HuckCluster implements Server {
 
     @Override
     public String address() throws IOException {
-        String plain = Patience.await("leader", () -> Question.ask(nodes.get(0).address(), "RAFTLEADER").stream()
+        String plain = Await.retrying("leader", () -> Question.ask(nodes.get(0).address(), "RAFTLEADER").stream()
                 .filter(line -> !line.isEmpty())
                 .findFirst()
                 .orElse(null));

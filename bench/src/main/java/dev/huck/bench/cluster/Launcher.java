@@ -1,16 +1,15 @@
 package dev.huck.bench.cluster;
 
+import dev.huck.harness.NodeProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Starts nodes of the clone, or of another server with the same options. */
+/** The program that is measured, and its flags: the clone, or another server with the same options. */
 public final class Launcher {
     private static final Path JCMD = Path.of(System.getProperty("java.home"), "bin", "jcmd");
 
@@ -55,28 +54,16 @@ public final class Launcher {
         return version;
     }
 
-    /** A node with its data in the folder; it prints to files there. */
-    ProcessBuilder node(Path folder, int port, List<String> options) {
-        List<String> command = new ArrayList<>(List.of(program.toString(), "--port", "" + port, "--dir", "data"));
-        command.addAll(options);
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectOutput(folder.resolve("out").toFile())
-                .redirectError(folder.resolve("err").toFile());
-        Map<String, String> environment = builder.environment();
-        environment.keySet().removeIf(name -> name.startsWith("HUCK_"));
-        environment.put("HUCK_BUILD", "never");
-        if (options.contains("--engine")) {
-            environment.put("HUCK_JARS", ratisJars().toString());
-        }
-        if (jvmFlags != null) {
-            environment.put("HUCK_JVM", jvmFlags);
-        }
-        return builder;
+    /** A node that is not started yet, with its data and its output in the folder. */
+    NodeProcess node(Path folder, int port, List<String> options) {
+        NodeProcess node = new NodeProcess(folder, port, options)
+                .program(List.of(program.toString()))
+                .extraJars(options.contains("--engine") ? ratisJars() : null);
+        return jvmFlags == null ? node.jvmAsShipped() : node.jvm(jvmFlags);
     }
 
     /** Makes a node's JVM log its garbage collection pauses to a file, if this JDK has the tool for that. */
-    static Optional<Path> logPauses(Process node, Path file) throws IOException {
+    static Optional<Path> logPauses(NodeProcess node, Path file) throws IOException {
         if (!Files.isExecutable(JCMD)) {
             return Optional.empty();
         }

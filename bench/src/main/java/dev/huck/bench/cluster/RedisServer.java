@@ -1,17 +1,15 @@
 package dev.huck.bench.cluster;
 
-import dev.huck.bench.load.Question;
 import dev.huck.bench.load.Watch;
+import dev.huck.harness.ChildProcesses;
+import dev.huck.harness.RedisProcess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
 /** A single redis-server with an append-only file. */
 public final class RedisServer implements Server {
-    private final Children children;
-    private final Process process;
-    private final String address;
+    private final RedisProcess process;
 
     /**
      * Starts it.
@@ -19,36 +17,16 @@ public final class RedisServer implements Server {
      * @param folder for its file
      * @param appendFsync when to sync the file: always, everysec, no
      */
-    public RedisServer(Children children, Path folder, String appendFsync) throws IOException {
-        this.children = children;
-        Files.createDirectories(folder);
-        int port = Machine.freePort();
-        address = "127.0.0.1:" + port;
-        process = children.start(new ProcessBuilder(
-                        "redis-server",
-                        "--bind",
-                        "127.0.0.1",
-                        "--port",
-                        "" + port,
-                        "--dir",
-                        folder.toString(),
-                        "--save",
-                        "",
-                        "--appendonly",
-                        "yes",
-                        "--appendfsync",
-                        appendFsync,
-                        // This runs in a separate process, whose CPU time would not be counted.
-                        "--auto-aof-rewrite-percentage",
-                        "0")
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("out").toFile()));
-        try {
-            Patience.await("answer of redis-server", () -> Question.ask(address, "PING"));
-        } catch (IOException e) {
-            close();
-            throw e;
-        }
+    public RedisServer(ChildProcesses children, Path folder, String appendFsync) throws IOException {
+        List<String> options = List.of(
+                "--appendonly",
+                "yes",
+                "--appendfsync",
+                appendFsync,
+                // This runs in a separate process, whose CPU time would not be counted.
+                "--auto-aof-rewrite-percentage",
+                "0");
+        process = new RedisProcess(children, "redis-server", folder, Machine.freePort(), options);
     }
 
     /** Its version; unknown if it is not on the path. */
@@ -63,7 +41,7 @@ public final class RedisServer implements Server {
 
     @Override
     public String address() {
-        return address;
+        return process.address();
     }
 
     @Override
@@ -73,6 +51,6 @@ public final class RedisServer implements Server {
 
     @Override
     public void close() {
-        children.end(process);
+        process.kill();
     }
 }

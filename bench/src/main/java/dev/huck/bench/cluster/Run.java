@@ -8,6 +8,8 @@ import dev.huck.bench.load.protocol.Mix;
 import dev.huck.bench.report.Cell;
 import dev.huck.bench.report.Figures;
 import dev.huck.bench.report.Tally;
+import dev.huck.harness.Await;
+import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +28,7 @@ final class Run {
 
     private final Plan plan;
     private final Path folder;
-    private final Children children;
+    private final ChildProcesses children;
     private final Launcher launcher;
     private final boolean withRedis;
     private final Tally tally = new Tally();
@@ -39,7 +41,7 @@ final class Run {
      * @param folder for all data
      * @param withRedis whether to compare with redis-server
      */
-    Run(Plan plan, Path folder, Children children, Launcher launcher, boolean withRedis) {
+    Run(Plan plan, Path folder, ChildProcesses children, Launcher launcher, boolean withRedis) {
         this.plan = plan;
         this.folder = folder;
         this.children = children;
@@ -94,7 +96,7 @@ final class Run {
         for (int size : sizes) {
             Cell mixed = Cell.BASE.with(Mix.MIXED, null).withSize(size);
             // Retried, because a new cluster on a busy machine may change its leader.
-            Patience.await(
+            Await.retrying(
                     "server to warm up",
                     () -> Generator.run(load(server, mixed, true, 0, seconds / sizes.length), server.watch()));
         }

@@ -1,10 +1,10 @@
 package dev.huck.bench.etcd;
 
-import dev.huck.bench.cluster.Children;
 import dev.huck.bench.cluster.Machine;
-import dev.huck.bench.cluster.Patience;
 import dev.huck.bench.cluster.Server;
 import dev.huck.bench.load.Watch;
+import dev.huck.harness.Await;
+import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Members of etcd with its default settings. */
 final class EtcdCluster implements Server {
-    private final Children children;
+    private final ChildProcesses children;
     private final List<Process> members = new ArrayList<>();
     private final List<String> addresses;
 
@@ -31,7 +31,7 @@ final class EtcdCluster implements Server {
      * @param program etcd
      * @param folder for their data and output
      */
-    EtcdCluster(Children children, String program, Path folder, int size) throws IOException {
+    EtcdCluster(ChildProcesses children, String program, Path folder, int size) throws IOException {
         this.children = children;
         List<Integer> ports = Machine.freePorts(2 * size);
         addresses =
@@ -71,7 +71,7 @@ final class EtcdCluster implements Server {
 
     @Override
     public String address() throws IOException {
-        return Patience.await("leader of etcd", this::leader);
+        return Await.retrying("leader of etcd", this::leader);
     }
 
     private @Nullable String leader() throws IOException {

@@ -1,17 +1,17 @@
 package dev.huck.bench.etcd;
 
 import dev.huck.bench.baseline.Scratch;
-import dev.huck.bench.cluster.Children;
 import dev.huck.bench.cluster.HuckCluster;
 import dev.huck.bench.cluster.Launcher;
 import dev.huck.bench.cluster.Machine;
-import dev.huck.bench.cluster.Patience;
 import dev.huck.bench.cluster.Server;
 import dev.huck.bench.load.Generator;
 import dev.huck.bench.load.protocol.Mix;
 import dev.huck.bench.report.Figures;
 import dev.huck.bench.report.Home;
 import dev.huck.bench.report.Table;
+import dev.huck.harness.Await;
+import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -91,7 +91,7 @@ public final class EtcdCommand implements Callable<Integer> {
         out.println(launcher.version() + "; " + version);
         out.flush();
         try (Scratch scratch = new Scratch(folder.toAbsolutePath().resolve("run"));
-                Children children = new Children(scratch);
+                ChildProcesses children = new ChildProcesses(scratch);
                 HuckCluster huck =
                         new HuckCluster(children, launcher, scratch.folder().resolve("coordinator"), NODES, List.of());
                 EtcdCluster members =
@@ -102,7 +102,7 @@ public final class EtcdCommand implements Callable<Integer> {
                     new Way("coordinator, HTTP", huck, huck.addresses(), Mix.HTTP_PUT));
             for (Way way : ways.subList(1, ways.size())) {
                 // Retried, because new JVMs on a busy machine may be too slow for a leader to stay.
-                Patience.await("coordinator to warm up", () -> way.measure(new Shape(100, true), 0, settling));
+                Await.retrying("coordinator to warm up", () -> way.measure(new Shape(100, true), 0, settling));
             }
             Table table = new Table("load", "server", "writes/s", "of etcd", "median", "99th percentile", "CPU");
             for (Shape shape : Shape.ALL) {

@@ -1,12 +1,12 @@
 package dev.huck.bench.scenarios;
 
 import dev.huck.bench.baseline.Scratch;
-import dev.huck.bench.cluster.Children;
 import dev.huck.bench.cluster.Launcher;
 import dev.huck.bench.cluster.Machine;
 import dev.huck.bench.cluster.Setup;
 import dev.huck.bench.report.Home;
 import dev.huck.bench.scenarios.stage.Stage;
+import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,7 +91,7 @@ public final class ScenariosCommand implements Callable<Integer> {
         }
         Launcher launcher = setup.launcher();
         try (Scratch scratch = setup.scratch();
-                Children children = new Children(scratch)) {
+                ChildProcesses children = new ChildProcesses(scratch)) {
             Map<String, String> about = setup.about(launcher, scratch);
             about.put("run", quick ? "quick" : "standard");
             Path file = Home.RESULTS

@@ -1,11 +1,11 @@
 package dev.huck.bench.scenarios;
 
 import dev.huck.bench.cluster.HuckNode;
-import dev.huck.bench.cluster.Patience;
 import dev.huck.bench.load.Question;
 import dev.huck.bench.scenarios.stage.Rounds;
 import dev.huck.bench.scenarios.stage.Sets;
 import dev.huck.bench.scenarios.stage.Stage;
+import dev.huck.harness.Await;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -67,7 +67,7 @@ final class Start implements Scenario {
     }
 
     private static double untilAnswer(HuckNode node, long begin) throws IOException {
-        Patience.await("answer", TRY_EACH_NANOS, () -> Question.ask(node.address(), "SET", "key", "value"));
+        Await.retrying("answer", TRY_EACH_NANOS, () -> Question.ask(node.address(), "SET", "key", "value"));
         return (System.nanoTime() - begin) / 1e9;
     }
 }

@@ -1,10 +1,10 @@
 package dev.huck.bench.streams;
 
 import dev.huck.bench.baseline.Scratch;
-import dev.huck.bench.cluster.Children;
-import dev.huck.bench.cluster.Patience;
 import dev.huck.bench.load.Question;
 import dev.huck.bench.report.Home;
+import dev.huck.harness.Await;
+import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetAddress;
@@ -60,11 +60,11 @@ public final class StreamsCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         PrintWriter out = spec.commandLine().getOut();
         Scratch scratch = new Scratch(folder);
-        try (Children children = new Children(scratch)) {
+        try (ChildProcesses children = new ChildProcesses(scratch)) {
             InetSocketAddress address = freeAddress();
             Process node = children.start(node(address, scratch.folder()));
             String name = "127.0.0.1:" + address.getPort();
-            Patience.await(
+            Await.retrying(
                     "node that leads", () -> Question.ask(name, "RAFT", "READY").contains("+OK") ? node : null);
             double together = 0;
             try (StreamAudience audience = new StreamAudience(address)) {

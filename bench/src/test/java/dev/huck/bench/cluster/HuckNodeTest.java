@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import dev.huck.bench.baseline.Scratch;
+import dev.huck.harness.Await;
+import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,7 +25,7 @@ class HuckNodeTest {
 
     @Test
     void aPausedNodeStandsStillUntilItIsResumed() throws IOException {
-        try (Children children = children();
+        try (ChildProcesses children = children();
                 HuckNode node = node(children)) {
             node.pause();
             awaitState(node, true);
@@ -34,7 +36,7 @@ class HuckNodeTest {
 
     @Test
     void aNodeIsStartedAgainAtItsAddressWithItsFolder() throws IOException {
-        try (Children children = children();
+        try (ChildProcesses children = children();
                 HuckNode node = node(children)) {
             String address = node.address();
             long first = node.pid();
@@ -44,24 +46,24 @@ class HuckNodeTest {
             assertNotEquals(first, node.pid());
             assertEquals(address, node.address());
             String port = address.substring(address.indexOf(':') + 1);
-            String start = "--port " + port + " --dir data";
+            String start = "-p " + port + " -d data";
             assertEquals(List.of(start, start), awaitStarts(2));
         }
     }
 
     private List<String> awaitStarts(int count) throws IOException {
-        return Patience.await("start " + count, () -> {
+        return Await.retrying("start " + count, () -> {
             List<String> starts = Files.readAllLines(folder.resolve("run/node/starts"));
             return starts.size() == count ? starts : null;
         });
     }
 
-    private Children children() throws IOException {
-        return new Children(new Scratch(folder.resolve("run")));
+    private ChildProcesses children() throws IOException {
+        return new ChildProcesses(new Scratch(folder.resolve("run")));
     }
 
     /** A program that says how it was started, and then does nothing. */
-    private HuckNode node(Children children) throws IOException {
+    private HuckNode node(ChildProcesses children) throws IOException {
         Path program = folder.resolve("clone");
         Files.writeString(program, "#!/bin/sh\necho \"$*\" >> starts\nexec sleep 600\n");
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
@@ -69,7 +71,7 @@ class HuckNodeTest {
     }
 
     private static void awaitState(HuckNode node, boolean stopped) throws IOException {
-        Patience.await("node whose state is another", () -> {
+        Await.retrying("node whose state is another", () -> {
             String stat = Files.readString(Path.of("/proc", "" + node.pid(), "stat"));
             String state = stat.substring(stat.lastIndexOf(')') + 2, stat.lastIndexOf(')') + 3);
             return state.equals(STOPPED) == stopped ? state : null;

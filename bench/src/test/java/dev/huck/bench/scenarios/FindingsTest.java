@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.bench.baseline.Scratch;
-import dev.huck.bench.cluster.Children;
 import dev.huck.bench.cluster.Setup;
 import dev.huck.bench.scenarios.stage.Skipped;
 import dev.huck.bench.scenarios.stage.Stage;
+import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +74,7 @@ class FindingsTest {
             }
         };
         Scratch scratch = new Scratch(folder.resolve("run"));
-        try (Children children = new Children(scratch)) {
+        try (ChildProcesses children = new ChildProcesses(scratch)) {
             Path own = Files.createDirectories(scratch.folder().resolve("fake"));
             findings.of(fake, new Stage(children, new Setup().launcher(), own, true));
         }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.coordination.Coordinator;
-import dev.huck.coordination.Wire;
+import dev.huck.harness.Wire;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
@@ -49,8 +49,8 @@ class ChangesOfOneCommandTest {
                 assertFalse(alone.contains("txn"), alone);
             }
             for (long id : List.of(first, last)) {
-                Fields change =
-                        Fields.of(((Result.Array) follow.receive()).elements().get(1));
+                Fields change = Fields.of(
+                        ((Result.Array) follow.receiveResult()).elements().get(1));
                 assertEquals(List.of(id, last), List.of(change.number("id"), change.number("last")));
             }
         }

@@ -1,5 +1,6 @@
 package dev.huck.coordination.http;
 
+import dev.huck.harness.Signals;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -74,7 +75,7 @@ final class Curl implements AutoCloseable {
 
     /** Stops it without its knowing, so that it reads nothing, or lets it go on. */
     void pause(boolean isPaused) throws Exception {
-        Nodes.pause(process, isPaused);
+        Signals.send(process, isPaused ? "STOP" : "CONT");
     }
 
     /** As with {@code ^C}. */

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.coordination.Coordinator;
 import dev.huck.coordination.Shell;
-import dev.huck.coordination.Wire;
+import dev.huck.harness.Wire;
 import dev.huck.raft.api.Node;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.EOFException;
@@ -32,7 +32,7 @@ class CutOffTest {
             assertEquals(200, stream.status());
             cluster.kill(1 - stays);
 
-            String error = Shell.text(follow.receive());
+            String error = Shell.text(follow.receiveResult());
             assertTrue(error.startsWith("CLUSTERDOWN this node has known no leader"), error);
             assertThrows(EOFException.class, follow::receive);
             assertEquals("unavailable", stream.next("event: "));
@@ -51,7 +51,7 @@ class CutOffTest {
         while (true) {
             cluster.send("KEY", "PUT", "/b", "x");
             Wire wire = new Wire(Call.port(node));
-            if (!wire.call("FOLLOW", "/b", "AFTER", newest() - 1).isError()) {
+            if (!wire.result("FOLLOW", "/b", "AFTER", newest() - 1).isError()) {
                 return wire;
             }
             wire.close();

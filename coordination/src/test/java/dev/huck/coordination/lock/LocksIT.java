@@ -1,8 +1,10 @@
 package dev.huck.coordination.lock;
 
-import dev.huck.coordination.Processes;
 import dev.huck.coordination.Shell;
-import dev.huck.coordination.Wire;
+import dev.huck.harness.Await;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Wire;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
 import java.io.IOException;
@@ -37,7 +39,8 @@ class LocksIT {
     @Timeout(1_200)
     void noOwnerLosesWhatItRenewsAndNoneWaitsForEver() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (Processes cluster = new Processes(folder, 3)) {
+        try (ClusterProcesses cluster =
+                new ClusterProcesses(folder).launcher("coordinator").grow(3)) {
             List<Owner> owners = new ArrayList<>();
             List<Future<?>> connections = new ArrayList<>();
             for (int i = 0; i < OWNERS; i++) {
@@ -51,7 +54,7 @@ class LocksIT {
             for (int cycle = 0; cycle < CYCLES; cycle++) {
                 disturb(cluster, cycle);
                 int before = grants();
-                Processes.await("locks change hands again", () -> {
+                Await.until("locks change hands again", () -> {
                     for (Future<?> each : connections) {
                         if (each.isDone()) {
                             each.get(); // Has failed.
@@ -66,7 +69,8 @@ class LocksIT {
             for (Future<?> each : connections) {
                 each.get();
             }
-            Processes.await("all leases have ended", () -> Shell.text(cluster.ask(cluster.leader(), "SESSION", "LIST"))
+            Await.until("all leases have ended", () -> Shell.text(
+                            cluster.awaitLeader().result("SESSION", "LIST"))
                     .equals("[]"));
             System.out.printf("%d cycles, %d grants, %d late writes refused%n", CYCLES, grants(), resource.refused());
         } finally {
@@ -80,37 +84,37 @@ class LocksIT {
         }
     }
 
-    private void disturb(Processes cluster, int cycle) throws Exception {
-        int leader = cluster.leader();
-        int other = (leader + 1 + random.nextInt(2)) % 3;
+    private void disturb(ClusterProcesses cluster, int cycle) throws Exception {
+        NodeProcess leader = cluster.awaitLeader();
+        NodeProcess other = cluster.others(leader).get(random.nextInt(2));
         switch (cycle % 4) {
             case 0 -> {
-                cluster.kill(leader);
-                cluster.start(leader);
+                leader.kill();
+                leader.start();
             }
             case 1 -> {
-                cluster.pause(leader);
+                leader.pause();
                 Thread.sleep(1_000 + random.nextInt(3_000));
-                cluster.resume(leader);
+                leader.resume();
             }
             case 2 -> {
-                cluster.kill(leader);
-                cluster.kill(other); // Nobody can lead meanwhile.
-                cluster.start(other);
-                cluster.start(leader);
+                leader.kill();
+                other.kill(); // Nobody can lead meanwhile.
+                other.start();
+                leader.start();
             }
             default -> {
-                cluster.pause(other);
+                other.pause();
                 Thread.sleep(random.nextInt(3_000));
-                cluster.resume(other);
+                other.resume();
             }
         }
     }
 
     /** One of an owner's connections, which leads to another node each time that it breaks off. */
-    private @Nullable Void run(Processes cluster, Owner owner, int connection) throws Exception {
+    private @Nullable Void run(ClusterProcesses cluster, Owner owner, int connection) throws Exception {
         while (!isFinished(owner)) {
-            try (Wire wire = new Wire(cluster.port(random.nextInt(cluster.size())))) {
+            try (Wire wire = new Wire(cluster.nodes().get(random.nextInt(3)).port())) {
                 boolean isGood = true;
                 while (isGood && !isFinished(owner)) {
                     Command command;
@@ -138,7 +142,7 @@ class LocksIT {
         for (int i = 0; i < command.count(); i++) {
             words.add(command.string(i));
         }
-        Result reply = wire.call(words.toArray());
+        Result reply = wire.result(words.toArray());
         String text = reply instanceof Result.Nil ? null : Shell.text(reply);
         if (reply.isError() && String.valueOf(text).matches("(TRY|CLUSTERDOWN|BUSY|LOADING|UNKNOWN) .*")) {
             return false;

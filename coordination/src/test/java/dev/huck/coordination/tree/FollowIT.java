@@ -3,9 +3,10 @@ package dev.huck.coordination.tree;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.coordination.Processes;
 import dev.huck.coordination.Shell;
-import dev.huck.coordination.Wire;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Wire;
 import dev.huck.raft.api.Result;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,14 +35,15 @@ class FollowIT {
     @Test
     @Timeout(600)
     void eachChangeComesOnceAndInOrderWhateverHappensToLeaders() throws Exception {
-        try (Processes cluster = new Processes(folder, 3)) {
+        try (ClusterProcesses cluster =
+                new ClusterProcesses(folder).launcher("coordinator").grow(3)) {
             CompletableFuture<Map<Long, String>> reader = CompletableFuture.supplyAsync(() -> read(cluster));
             for (int value = 0; written.size() < CHANGES; ) {
                 value = write(cluster, value, written.size() + BETWEEN_KILLS);
-                int leader = cluster.leader();
-                cluster.kill(leader);
+                NodeProcess leader = cluster.awaitLeader();
+                leader.kill();
                 value = write(cluster, value, written.size() + BETWEEN_KILLS / 10);
-                cluster.start(leader);
+                leader.start();
             }
             Map<Long, String> read = reader.get();
             written.forEach((id, value) -> assertEquals(value, read.getOrDefault(id, value), "change " + id));
@@ -50,13 +52,13 @@ class FollowIT {
     }
 
     /** Until that many writes are confirmed. The outcome of others is unknown: they are not repeated. */
-    private int write(Processes cluster, int from, int goal) throws Exception {
+    private int write(ClusterProcesses cluster, int from, int goal) throws Exception {
         int value = from;
         while (written.size() < goal) {
-            int node = ThreadLocalRandom.current().nextInt(cluster.size());
-            try (Wire wire = new Wire(cluster.port(node))) {
+            NodeProcess node = cluster.nodes().get(ThreadLocalRandom.current().nextInt(3));
+            try (Wire wire = new Wire(node.port())) {
                 while (written.size() < goal) {
-                    Result reply = wire.call("KEY", "PUT", "/values/" + value % 10, ++value);
+                    Result reply = wire.result("KEY", "PUT", "/values/" + value % 10, ++value);
                     if (reply.isError()) {
                         break;
                     }
@@ -70,15 +72,15 @@ class FollowIT {
     }
 
     /** Follows at one node after the other. Fails if a change is missing, or comes again. */
-    private static Map<Long, String> read(Processes cluster) {
+    private static Map<Long, String> read(ClusterProcesses cluster) {
         Map<Long, String> read = new TreeMap<>();
         long last = 0;
         while (read.size() < CHANGES) {
-            int node = ThreadLocalRandom.current().nextInt(cluster.size());
-            try (Wire wire = new Wire(cluster.port(node))) {
+            NodeProcess node = cluster.nodes().get(ThreadLocalRandom.current().nextInt(3));
+            try (Wire wire = new Wire(node.port())) {
                 wire.send("FOLLOW", "/values", "SUBTREE", "AFTER", last);
                 for (int i = 0; i < BETWEEN_MOVES && read.size() < CHANGES; i++) {
-                    Result change = wire.receive();
+                    Result change = wire.receiveResult();
                     if (change.isError()) {
                         assertTrue(Shell.text(change).startsWith("CLUSTERDOWN"), Shell.text(change));
                         break;

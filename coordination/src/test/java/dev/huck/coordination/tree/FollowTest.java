@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.huck.coordination.Coordinator;
 import dev.huck.coordination.Shell;
-import dev.huck.coordination.Wire;
+import dev.huck.harness.Wire;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.EOFException;
@@ -26,7 +26,7 @@ class FollowTest {
 
     /** Key and value of a change that has come by itself. */
     private static String next(Wire wire) throws IOException {
-        Result.Array change = (Result.Array) wire.receive();
+        Result.Array change = (Result.Array) wire.receiveResult();
         assertEquals("change", change.elements().get(0).asString());
         return text(change.elements().get(1));
     }
@@ -47,7 +47,7 @@ class FollowTest {
         NODE.send("KEY", "PUT", "/ab", "not below");
         try (Wire below = connect();
                 Wire one = connect()) {
-            below.call("HELLO", protocol);
+            below.result("HELLO", protocol);
             below.send("FOLLOW", "/a", "SUBTREE", "AFTER", before);
             one.send("FOLLOW", "/a", "AFTER", before);
             assertEquals("/a/b missed", next(below));
@@ -67,7 +67,7 @@ class FollowTest {
         NODE.send("KEY", "PUT", "/once", "1");
         NODE.send("KEY", "PUT", "/once", "2");
         try (Wire wire = connect()) {
-            assertEquals("/once 1", text(wire.call("FOLLOW", "/once", "AFTER", before, "ONCE")));
+            assertEquals("/once 1", text(wire.result("FOLLOW", "/once", "AFTER", before, "ONCE")));
             assertThrows(EOFException.class, wire::receive);
         }
     }
@@ -78,7 +78,8 @@ class FollowTest {
         try (Wire wire = connect()) {
             assertEquals(
                     "GONE",
-                    Shell.text(wire.call("FOLLOW", "/", "AFTER", newest() + 1)).split(" ")[0]);
+                    Shell.text(wire.result("FOLLOW", "/", "AFTER", newest() + 1))
+                            .split(" ")[0]);
         }
     }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.coordination.Coordinator;
 import dev.huck.coordination.Shell;
-import dev.huck.coordination.Wire;
+import dev.huck.harness.Wire;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.net.HttpURLConnection;
@@ -46,9 +46,10 @@ class RightsTest {
     void endAtTheSamePathWhateverTheCommand(String command, String reply) throws IOException {
         String address = NODE.node(0).address();
         try (Wire wire = new Wire(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)))) {
-            assertEquals("OK", Shell.text(wire.call("AUTH", "app", "secret")));
+            assertEquals("OK", Shell.text(wire.result("AUTH", "app", "secret")));
             assertEquals(
-                    reply, Shell.text(wire.call((Object[]) command.split(" "))).split(" ")[0]);
+                    reply,
+                    Shell.text(wire.result((Object[]) command.split(" "))).split(" ")[0]);
         }
     }
 

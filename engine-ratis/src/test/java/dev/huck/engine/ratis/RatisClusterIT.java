@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.harness.NodeProcess;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("long")
 class RatisClusterIT {
-    private static final long PATIENCE_NANOS =
+    private static final long TIMEOUT_NANOS =
             TimeUnit.SECONDS.toNanos(Integer.getInteger("huck.patience.seconds", 100));
     private static final int TICKETS = 60;
     /** For tests in which an election that a starved machine causes would change the outcome. */
@@ -38,7 +39,7 @@ class RatisClusterIT {
     @TempDir
     Path folder;
 
-    private final List<Process> processes = new ArrayList<>();
+    private final List<NodeProcess> nodes = new ArrayList<>();
     private final List<Integer> ports = new ArrayList<>();
 
     private List<String> timeouts = List.of();
@@ -48,44 +49,23 @@ class RatisClusterIT {
     private String program = "dev.huck.example.tickets.Tickets";
 
     @AfterEach
-    void stop() throws InterruptedException {
-        for (Process process : processes) {
-            process.destroyForcibly().waitFor();
-        }
+    void stop() {
+        nodes.forEach(NodeProcess::close);
     }
 
+    /** Starts a node, also again, and does not wait. */
     private void start(int number, String... more) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                classPath(),
-                program,
-                "-n",
-                "" + number,
-                "-a",
-                ":" + ports.get(number),
-                "-d",
-                "data" + number,
-                "--join-timeout",
-                "100s",
-                "--request-timeout",
-                requestTimeout));
-        command.addAll(timeouts);
-        command.addAll(List.of(more));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        folder.resolve("log" + number).toFile()));
-        builder.environment().keySet().removeIf(name -> name.startsWith("HUCK_"));
-        Process process = builder.start();
-        if (number < processes.size()) {
-            processes.set(number, process);
-        } else {
-            processes.add(process);
+        if (number == nodes.size()) {
+            List<String> options = new ArrayList<>(List.of("-n", "" + number));
+            options.addAll(List.of("--join-timeout", "100s", "--request-timeout", requestTimeout));
+            options.addAll(timeouts);
+            String java =
+                    Path.of(System.getProperty("java.home"), "bin", "java").toString();
+            nodes.add(new NodeProcess(folder.resolve("node" + number), ports.get(number), options)
+                    .program(
+                            List.of(java, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", classPath(), program)));
         }
+        nodes.get(number).launch(more);
     }
 
     /** Of this test, from wherever the node runs. Without Huck's log stores, so that Ratis is the only engine there. */
@@ -114,7 +94,7 @@ class RatisClusterIT {
     /** The reply of a node, on one line and without lengths; empty if it does not answer. */
     private String ask(int number, String command) {
         try (Socket client = new Socket("127.0.0.1", ports.get(number))) {
-            client.setSoTimeout((int) TimeUnit.NANOSECONDS.toMillis(PATIENCE_NANOS));
+            client.setSoTimeout((int) TimeUnit.NANOSECONDS.toMillis(TIMEOUT_NANOS));
             client.getOutputStream().write((command + "\r\nQUIT\r\n").getBytes(StandardCharsets.UTF_8));
             String replies = new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             return replies.replaceAll("\\+OK\r\n$", "")
@@ -127,7 +107,7 @@ class RatisClusterIT {
     }
 
     private String await(int number, String command, Predicate<String> wanted) throws Exception {
-        long end = System.nanoTime() + PATIENCE_NANOS;
+        long end = System.nanoTime() + TIMEOUT_NANOS;
         while (true) {
             String reply = ask(number, command);
             if (wanted.test(reply)) {
@@ -142,7 +122,7 @@ class RatisClusterIT {
 
     private String printed(int number) {
         try {
-            return Files.readString(folder.resolve("log" + number));
+            return nodes.get(number).complained();
         } catch (IOException e) {
             return e.toString();
         }
@@ -155,7 +135,7 @@ class RatisClusterIT {
 
     /** Makes a node the leader, again if it is voted out, until a command has the reply that it gives while that one leads. */
     private void awaitWhileLeading(int leader, int asked, String command, String reply) throws Exception {
-        long end = System.nanoTime() + PATIENCE_NANOS;
+        long end = System.nanoTime() + TIMEOUT_NANOS;
         String last;
         do {
             transfer(leader, leader);
@@ -181,7 +161,7 @@ class RatisClusterIT {
                 .replace(":", "");
         for (int ticket = 1; ticket <= TICKETS; ticket++) {
             if (ticket == TICKETS / 2) {
-                processes.get(killed).destroyForcibly().waitFor();
+                nodes.get(killed).kill();
             }
             // Whatever the reply to an attempt says, the next one returns what the first has done.
             String command = "RAFT SESSION DO " + session + " " + ticket + " " + ticket + " TICKET";
@@ -202,7 +182,7 @@ class RatisClusterIT {
         // After an election, the first attempt may have removed it without saying so.
         await(leader, "RAFT SERVER REMOVE " + leaving, reply -> reply.equals("1") || reply.equals("-peer is unknown"));
         await(staying, "RAFT SERVER LIST", list -> list.split("voter true", -1).length == 3);
-        processes.get(leaving).destroyForcibly().waitFor();
+        nodes.get(leaving).kill();
         for (int ticket = 1; ticket <= 10; ticket++) {
             assertEquals(":" + ticket, await(staying, "TICKET", reply -> reply.startsWith(":")));
         }
@@ -211,7 +191,7 @@ class RatisClusterIT {
             await(node, "RAFT SNAPSHOT NOW", reply -> reply.startsWith("id "));
         }
         assertEquals(":11", await(staying, "TICKET", reply -> reply.startsWith(":")));
-        Files.move(folder.resolve("data" + leaving), folder.resolve("lost"));
+        Files.move(nodes.get(leaving).data(), folder.resolve("lost"));
         start(leaving);
         await(staying, "RAFT SERVER ADD " + leaving + " :" + ports.get(leaving), "1"::equals);
         await(leaving, "RAFT SERVER LIST", list -> list.split("voter true", -1).length == 4);
@@ -225,7 +205,7 @@ class RatisClusterIT {
         startThree("--engine", "ratis");
         int killed = leader(0);
         walkThrough(killed, 1);
-        processes.get(killed).destroyForcibly().waitFor();
+        nodes.get(killed).kill();
         int other = (killed + 1) % 3;
         int leader = number(await(other, "RAFT LEADER", reply -> reply.startsWith("127.") && number(reply) != killed));
         walkThrough(leader, 2);
@@ -270,7 +250,7 @@ class RatisClusterIT {
                     .lines()
                     .iterator();
             skipTo("+OK", lines);
-            processes.get(first).destroy();
+            nodes.get(first).signal("TERM");
             skipTo("MOVING", lines);
             skipTo("127.0.0.1:" + ports.get(second), lines);
         }
@@ -290,7 +270,7 @@ class RatisClusterIT {
             awaitWaiting(leader, 1);
             BufferedReader replies = talk(second, "TAKE");
             awaitWaiting(leader, 2);
-            processes.get(killed).destroyForcibly().waitFor();
+            nodes.get(killed).kill();
             awaitWaiting(leader, 1);
             assertEquals("+OK", ask(other, "PUT"));
             assertEquals("+OK", replies.readLine());
@@ -304,23 +284,17 @@ class RatisClusterIT {
         requestTimeout = "1s";
         startThree();
         int leader = leader(0);
-        signalOthers(leader, "-STOP");
+        List<NodeProcess> followers = List.of(nodes.get((leader + 1) % 3), nodes.get((leader + 2) % 3));
+        for (NodeProcess follower : followers) {
+            follower.pause();
+        }
         String reply = ask(leader, "TAKE");
-        signalOthers(leader, "-CONT");
+        for (NodeProcess follower : followers) {
+            follower.resume();
+        }
         assertTrue(reply.matches("-(UNKNOWN|CLUSTERDOWN) .*"), reply);
         await(leader, "PUT", "+OK"::equals);
         await(leader, "COUNT", things -> things.matches(":[1-9].*"));
-    }
-
-    private void signalOthers(int node, String signal) throws Exception {
-        for (int other : List.of((node + 1) % 3, (node + 2) % 3)) {
-            String pid = "" + processes.get(other).pid();
-            assertEquals(
-                    0,
-                    new ProcessBuilder("sh", "-c", "kill " + signal + " " + pid)
-                            .start()
-                            .waitFor());
-        }
     }
 
     private void awaitWaiting(int node, int commands) throws Exception {
@@ -328,7 +302,7 @@ class RatisClusterIT {
     }
 
     private static BufferedReader talk(Socket client, String commands) throws IOException {
-        client.setSoTimeout((int) TimeUnit.NANOSECONDS.toMillis(PATIENCE_NANOS));
+        client.setSoTimeout((int) TimeUnit.NANOSECONDS.toMillis(TIMEOUT_NANOS));
         client.getOutputStream().write((commands + "\r\n").getBytes(StandardCharsets.UTF_8));
         return new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8));
     }

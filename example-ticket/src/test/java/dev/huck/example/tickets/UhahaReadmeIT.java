@@ -3,6 +3,8 @@ package dev.huck.example.tickets;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.harness.Await;
+import dev.huck.harness.NodeProcess;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.net.Socket;
@@ -11,8 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The commands of Uhaha's README, given to this ticket server; with ports that are free. */
 @Tag("ci")
 class UhahaReadmeIT {
-    private static final List<Process> NODES = new ArrayList<>();
+    private static final List<NodeProcess> NODES = new ArrayList<>();
     private static final int[] PORTS = new int[3];
 
     @TempDir
@@ -35,41 +35,29 @@ class UhahaReadmeIT {
         for (int i = 0; i < PORTS.length; i++) {
             PORTS[i] = Ports.free();
         }
-        node("-n", "1", "-a", ":" + PORTS[0]);
-        node("-n", "2", "-a", ":" + PORTS[1], "-j", ":" + PORTS[0]);
-        node("-n", "3", "-a", ":" + PORTS[2], "-j", ":" + PORTS[0]);
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!ask("RAFT SERVER LIST").matches("(?s)(.*voter\r\n\\$4\r\ntrue.*){3}")) {
-            assertTrue(System.nanoTime() < end, "no cluster of three: " + Files.readString(folder.resolve("log")));
-            Thread.sleep(50);
+        launch(PORTS[0], "-n", "1", "-a", ":" + PORTS[0]);
+        launch(PORTS[1], "-n", "2", "-a", ":" + PORTS[1], "-j", ":" + PORTS[0]);
+        launch(PORTS[2], "-n", "3", "-a", ":" + PORTS[2], "-j", ":" + PORTS[0]);
+        for (NodeProcess node : NODES) {
+            node.awaitListening();
         }
+        Await.until("three voters", () -> ask("RAFT SERVER LIST").matches("(?s)(.*voter\r\n\\$4\r\ntrue.*){3}"));
     }
 
-    private static void node(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of(Path.of("../bin/ticket").toAbsolutePath().normalize().toString()));
-        command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(
-                        ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile()));
-        Map<String, String> environment = builder.environment();
-        environment.keySet().removeIf(name -> name.startsWith("HUCK_"));
-        environment.put("HUCK_BUILD", "never");
+    /** All nodes have the same working directory, as in the README. */
+    private static NodeProcess launch(int port, String... arguments) throws IOException {
+        NodeProcess node = new NodeProcess(folder.resolve("output" + port), port, List.of(arguments))
+                .launcher("ticket")
+                .asTypedIn(folder);
+        NODES.add(node);
         // The first node has to stay the leader, even on a busy machine.
-        environment.put("HUCK_ELECTION_TIMEOUT_MIN", "10s");
-        environment.put("HUCK_ELECTION_TIMEOUT_MAX", "20s");
-        environment.put("JAVA_HOME", System.getProperty("java.home"));
-        NODES.add(builder.start());
+        node.launch("--election-timeout-min", "10s", "--election-timeout-max", "20s");
+        return node;
     }
 
     @AfterAll
-    static void stop() throws InterruptedException {
-        for (Process node : NODES) {
-            node.destroyForcibly(); // A leader that is asked to stop may wait for a successor for an election timeout.
-            node.waitFor();
-        }
+    static void stop() {
+        NODES.forEach(NodeProcess::close);
     }
 
     /** The reply of the first node, as it is sent; empty while that does not answer. */
@@ -100,13 +88,9 @@ class UhahaReadmeIT {
     @Test
     void aNodeThatWasJustStartedIsAddedAndRemoved() throws Exception {
         int port = Ports.free();
-        node("-n", "4", "-a", ":" + port);
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (ask(port, "PING").isEmpty()) {
-            assertTrue(System.nanoTime() < end, "the node does not listen");
-            Thread.sleep(50);
-        }
-        assertEquals("$1\r\n1\r\n", ask("RAFT SERVER ADD 4 :" + port), Files.readString(folder.resolve("log")));
+        NodeProcess node = launch(port, "-n", "4", "-a", ":" + port);
+        node.awaitListening();
+        assertEquals("$1\r\n1\r\n", ask("RAFT SERVER ADD 4 :" + port), node.complained());
         assertEquals(ask("RAFT LEADER"), ask(port, "RAFT LEADER"));
         assertTrue(ask("RAFT SERVER LIST").startsWith("*4\r\n"));
         assertEquals("$1\r\n1\r\n", ask("RAFT SERVER REMOVE 4"));

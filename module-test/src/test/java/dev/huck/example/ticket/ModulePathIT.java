@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.huck.harness.Outcome;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -13,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
@@ -37,18 +37,18 @@ class ModulePathIT {
     @ParameterizedTest
     @ValueSource(ints = {17, 25})
     void jarsOnTheModulePathAreEnough(int release) throws Exception {
-        Run run = run(release, modulePath(jar -> true));
-        assertEquals("ticket 1\n", run.out, run.err);
-        assertEquals(0, run.code);
+        Outcome run = run(release, modulePath(jar -> true));
+        assertEquals("ticket 1\n", run.out(), run.err());
+        assertEquals(0, run.code());
         assertNoComplaint(run);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {17, 25})
     void jarsOnTheClassPathAreEnough(int release) throws Exception {
-        Run run = run(release, classPath());
-        assertEquals("ticket 1\n", run.out, run.err);
-        assertEquals(0, run.code);
+        Outcome run = run(release, classPath());
+        assertEquals("ticket 1\n", run.out(), run.err());
+        assertEquals(0, run.code());
         assertNoComplaint(run);
     }
 
@@ -56,70 +56,74 @@ class ModulePathIT {
     @ParameterizedTest
     @ValueSource(ints = {17, 25})
     void noFlagOfTheJvmIsNeeded(int release) throws Exception {
-        Run modules = start(release, List.of(), modulePath(jar -> true));
-        assertEquals("ticket 1\n", modules.out, modules.err);
-        assertEquals(0, modules.code);
-        Run classes = start(release, List.of(), classPath());
-        assertEquals("ticket 2\n", classes.out, classes.err);
-        assertEquals(0, classes.code);
+        Outcome modules = start(release, List.of(), modulePath(jar -> true));
+        assertEquals("ticket 1\n", modules.out(), modules.err());
+        assertEquals(0, modules.code());
+        Outcome classes = start(release, List.of(), classPath());
+        assertEquals("ticket 2\n", classes.out(), classes.err());
+        assertEquals(0, classes.code());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {17, 25})
     void ticketsOutliveTheProcess(int release) throws Exception {
-        assertEquals("ticket 1\n", run(release, modulePath(jar -> true)).out);
-        assertEquals("ticket 2\n", run(release, classPath()).out);
-        assertEquals("ticket 3\n", run(release, modulePath(jar -> true)).out);
+        assertEquals("ticket 1\n", run(release, modulePath(jar -> true)).out());
+        assertEquals("ticket 2\n", run(release, classPath()).out());
+        assertEquals("ticket 3\n", run(release, modulePath(jar -> true)).out());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {17, 25})
     void storeInMemoryIsUsedOnlyWhenNamed(int release) throws Exception {
         List<String> withoutDurable = modulePath(jar -> !jar.startsWith("log-"));
-        Run unnamed = run(release, withoutDurable);
-        assertNotEquals(0, unnamed.code);
-        assertTrue(unnamed.err.contains("memory"), unnamed.err);
-        assertEquals("", unnamed.out);
+        Outcome unnamed = run(release, withoutDurable);
+        assertNotEquals(0, unnamed.code());
+        assertTrue(unnamed.err().contains("memory"), unnamed.err());
+        assertEquals("", unnamed.out());
 
-        Run named = run(release, withoutDurable, "memory");
-        assertEquals("ticket 1\n", named.out, named.err);
+        Outcome named = run(release, withoutDurable, "memory");
+        assertEquals("ticket 1\n", named.out(), named.err());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {17, 25})
     void storeThatIsNotThereIsRefusedWithThoseThatAre(int release) throws Exception {
-        Run run = run(release, modulePath(jar -> true), "bolt");
-        assertEquals(1, run.code, run.err);
-        assertTrue(run.err.contains("bolt") && run.err.contains("lmdb") && run.err.contains("memory"), run.err);
+        Outcome run = run(release, modulePath(jar -> true), "bolt");
+        assertEquals(1, run.code(), run.err());
+        assertTrue(
+                run.err().contains("bolt")
+                        && run.err().contains("lmdb")
+                        && run.err().contains("memory"),
+                run.err());
     }
 
     /** It is named with those that are there, and no flag is needed as long as it is not chosen. */
     @ParameterizedTest
     @ValueSource(ints = {17, 25})
     void logOnChronicleIsUsedWhenNamedAndGivenItsFlags(int release) throws Exception {
-        Run refused = start(release, List.of(), modulePath(jar -> true), "chronicle");
-        assertEquals(1, refused.code, refused.err);
-        assertTrue(refused.err.contains("--add-opens java.base/java.lang.reflect=chronicle.core"), refused.err);
-        assertTrue(refused.err.contains("--add-exports java.base/sun.nio.ch=chronicle.core"), refused.err);
+        Outcome refused = start(release, List.of(), modulePath(jar -> true), "chronicle");
+        assertEquals(1, refused.code(), refused.err());
+        assertTrue(refused.err().contains("--add-opens java.base/java.lang.reflect=chronicle.core"), refused.err());
+        assertTrue(refused.err().contains("--add-exports java.base/sun.nio.ch=chronicle.core"), refused.err());
 
         List<String> withoutLmdb = modulePath(jar -> !jar.matches("(log-lmdb|lmdbjava|jnr|jffi|asm).*"));
-        Run modules = start(release, chronicle(release, "chronicle.core", withoutLmdb), withoutLmdb, "chronicle");
-        assertEquals("ticket 1\n", modules.out, modules.err);
+        Outcome modules = start(release, chronicle(release, "chronicle.core", withoutLmdb), withoutLmdb, "chronicle");
+        assertEquals("ticket 1\n", modules.out(), modules.err());
         assertNoComplaint(modules);
         List<String> withLmdb = modulePath(jar -> true);
-        Run both = start(release, chronicle(release, "chronicle.core", withLmdb), withLmdb);
-        assertEquals("ticket 2\n", both.out, both.err);
+        Outcome both = start(release, chronicle(release, "chronicle.core", withLmdb), withLmdb);
+        assertEquals("ticket 2\n", both.out(), both.err());
         assertNoComplaint(both);
-        Run classes = start(release, chronicle(release, "ALL-UNNAMED", classPath()), classPath());
-        assertEquals("ticket 3\n", classes.out, classes.err);
+        Outcome classes = start(release, chronicle(release, "ALL-UNNAMED", classPath()), classPath());
+        assertEquals("ticket 3\n", classes.out(), classes.err());
         assertNoComplaint(classes);
     }
 
     /** For who chose none and had one. */
     @Test
     void oneMoreEngineLogStoreAndTransportOnThePathChangeNothing() throws Exception {
-        Run before = run(17, classPath());
-        assertEquals("ticket 1\n", before.out, before.err);
+        Outcome before = run(17, classPath());
+        assertEquals("ticket 1\n", before.out(), before.err());
         Path more = folder.resolve("more");
         Path services = Files.createDirectories(more.resolve("META-INF/services"));
         for (Map.Entry<Class<?>, Class<?>> provider : Strangers.PROVIDERS.entrySet()) {
@@ -134,11 +138,11 @@ class ModulePathIT {
                 .toURI();
         String path = String.join(
                 File.pathSeparator, more.toString(), Path.of(classes).toString(), jars(jar -> true));
-        Run there = run(17, List.of("-cp", path, MAIN));
-        assertEquals("ticket 2\n", there.out, there.err);
+        Outcome there = run(17, List.of("-cp", path, MAIN));
+        assertEquals("ticket 2\n", there.out(), there.err());
         folder = Files.createDirectory(folder.resolve("new"));
-        Run fresh = run(17, List.of("-cp", path, MAIN));
-        assertEquals("ticket 1\n", fresh.out, fresh.err);
+        Outcome fresh = run(17, List.of("-cp", path, MAIN));
+        assertEquals("ticket 1\n", fresh.out(), fresh.err());
     }
 
     private static List<String> chronicle(int release, String module, List<String> how) {
@@ -153,14 +157,12 @@ class ModulePathIT {
         return flags;
     }
 
-    private record Run(int code, String out, String err) {}
-
-    private Run run(int release, List<String> how, String... backend) throws Exception {
+    private Outcome run(int release, List<String> how, String... backend) throws Exception {
         String natives = how.contains("-cp") ? "ALL-UNNAMED" : natives(how);
         return start(release, List.of("--enable-native-access=" + natives), how, backend);
     }
 
-    private Run start(int release, List<String> flags, List<String> how, String... backend) throws Exception {
+    private Outcome start(int release, List<String> flags, List<String> how, String... backend) throws Exception {
         Path java = Jdks.java(release).orElse(null);
         if (java == null) {
             System.out.println(
@@ -173,18 +175,7 @@ class ModulePathIT {
         command.addAll(how);
         command.add(folder.resolve("data").toString());
         command.addAll(List.of(backend));
-        Path out = folder.resolve("out");
-        Path err = folder.resolve("err");
-        Process process = new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectOutput(out.toFile())
-                .redirectError(err.toFile())
-                .start();
-        if (!process.waitFor(120, TimeUnit.SECONDS)) {
-            process.destroyForcibly();
-            throw new AssertionError("no end after two minutes: " + Files.readString(err));
-        }
-        return new Run(process.exitValue(), Files.readString(out), Files.readString(err));
+        return Outcome.of(folder, command);
     }
 
     /** Only modules that are there may be named, or the JVM warns. */
@@ -195,11 +186,11 @@ class ModulePathIT {
     }
 
     /** The JVM warns of reflection, native access and Unsafe; the logging facade and the node, of having no logger. */
-    private static void assertNoComplaint(Run run) {
+    private static void assertNoComplaint(Outcome run) {
         List<String> complaints =
-                run.err.lines().filter(line -> !line.contains("SLF4J")).toList();
+                run.err().lines().filter(line -> !line.contains("SLF4J")).toList();
         assertEquals(List.of(), complaints);
-        assertFalse(run.err.contains("WARNING"), run.err);
+        assertFalse(run.err().contains("WARNING"), run.err());
     }
 
     private static List<String> modulePath(Predicate<String> jar) throws IOException {

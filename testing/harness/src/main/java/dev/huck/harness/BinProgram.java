@@ -7,7 +7,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** A program of the folder bin that runs, as a user calls it, by the Java that runs the tests. */
@@ -19,12 +18,7 @@ public final class BinProgram implements AutoCloseable {
         List<String> command = new ArrayList<>();
         command.add(Home.bin(name).toString());
         command.addAll(Arrays.asList(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        Map<String, String> environment = builder.environment();
-        environment.keySet().removeIf(key -> key.startsWith("HUCK_"));
-        environment.put("HUCK_BUILD", "never");
-        environment.put("JAVA_HOME", System.getProperty("java.home"));
-        process = builder.start();
+        process = Launchers.builder(command).redirectErrorStream(true).start();
         out = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     }
 

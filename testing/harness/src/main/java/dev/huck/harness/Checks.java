@@ -90,7 +90,7 @@ public final class Checks {
     /** Waits for a snapshot of all that a node has applied. SAVE may be content with one that was begun earlier. */
     public static void snapshot(NodeProcess node) throws Exception {
         long applied = Long.parseLong(node.stats().get("applied_index"));
-        ClusterProcesses.await("a snapshot at " + applied, () -> {
+        Await.value("a snapshot at " + applied, () -> {
             node.ask("SAVE");
             return Long.parseLong(node.stats().get("last_snapshot_index")) >= applied ? node : null;
         });
@@ -101,7 +101,7 @@ public final class Checks {
         snapshot(leader);
         long first = Long.parseLong(leader.stats().get("last_snapshot_index"));
         assertEquals("OK", leader.ask("SET", "between", "snapshots"));
-        ClusterProcesses.await("a snapshot after " + first, () -> {
+        Await.value("a snapshot after " + first, () -> {
             snapshot(leader);
             return Long.parseLong(leader.stats().get("last_snapshot_index")) > first ? leader : null;
         });

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Nodes in processes of their own on this machine, and what one wants to know of them. */
 public final class ClusterProcesses implements AutoCloseable {
-    /** How long anything may take; longer on a machine that has much else to do. */
-    public static final Duration PATIENCE = Duration.ofSeconds(Integer.getInteger("huck.patience.seconds", 60));
+    /** The same as {@link Await#TIMEOUT}. */
+    public static final Duration PATIENCE = Await.TIMEOUT;
 
     /** Options with which a busy machine neither causes an election nor makes a hand-over or a change of members give up. */
     public static final List<String> LONG_TIMEOUTS =
@@ -25,6 +25,7 @@ public final class ClusterProcesses implements AutoCloseable {
     private final List<String> options;
     private final List<NodeProcess> nodes = new CopyOnWriteArrayList<>();
     private int made;
+    private String launcher = "clone";
     private String jvmFlags = NodeProcess.QUICK_JVM;
     private NodeProcess.Dialer dialer = NodeProcess.Dialer.PLAIN;
 
@@ -131,8 +132,14 @@ public final class ClusterProcesses implements AutoCloseable {
     public NodeProcess prepare(List<String> all) throws Exception {
         Place place = places.next();
         NodeProcess node = new NodeProcess(folder.resolve("node" + ++made), place.host(), place.port(), all);
-        nodes.add(node.through(place.through()).jvm(jvmFlags).askedBy(dialer));
+        nodes.add(node.launcher(launcher).through(place.through()).jvm(jvmFlags).askedBy(dialer));
         return node;
+    }
+
+    /** From now on starts nodes with that launcher of {@code bin} in place of {@code clone}. */
+    public ClusterProcesses launcher(String name) {
+        launcher = name;
+        return this;
     }
 
     /** From now on starts nodes with these flags for the JVM in place of the launcher's. */
@@ -256,18 +263,9 @@ public final class ClusterProcesses implements AutoCloseable {
                 () -> node.info("raft").getOrDefault("raft_recovering", "").equals("no") ? node : null);
     }
 
+    /** The same as {@link Await#value}. */
     public static <T> T await(String what, Callable<@Nullable T> condition) throws Exception {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (true) {
-            T found = condition.call();
-            if (found != null) {
-                return found;
-            }
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("waited in vain for " + what);
-            }
-            Thread.sleep(20);
-        }
+        return Await.value(what, condition);
     }
 
     @Override

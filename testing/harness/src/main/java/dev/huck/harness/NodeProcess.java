@@ -1,5 +1,6 @@
 package dev.huck.harness;
 
+import dev.huck.raft.api.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,13 +13,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** A node in a process of its own, started as a user starts it: by bin/clone. */
+/** A node in a process of its own, started as a user starts it: by bin/clone, or another launcher of bin. */
 public final class NodeProcess implements AutoCloseable {
-    private static final Path LAUNCHER = Home.bin("clone");
-    private static final long PATIENCE_MILLIS = ClusterProcesses.PATIENCE.toMillis();
+    private static final long TIMEOUT_MILLIS = Await.TIMEOUT.toMillis();
     /**
      * The launcher's flags, and only the quick one of the JVM's compilers: most nodes of the tests live for seconds, and half
      * of what they cost is to compile.
@@ -31,7 +30,13 @@ public final class NodeProcess implements AutoCloseable {
     private final int port;
     private List<String> options;
     private List<String> prefix = List.of();
-    private List<String> program = List.of(LAUNCHER.toString());
+    private String launcher = "clone";
+    /** In place of the launcher, unless empty. */
+    private List<String> program = List.of();
+
+    private @Nullable Path typedIn;
+    private @Nullable String extraJars = System.getenv("HUCK_JARS");
+    private Starter starter = Starter.DIRECT;
     private @Nullable String jvmFlags = QUICK_JVM;
     private @Nullable Process process;
     private Dialer dialer = Dialer.PLAIN;
@@ -82,7 +87,31 @@ public final class NodeProcess implements AutoCloseable {
 
     /** From now on starts this build's launcher again. */
     public NodeProcess thisBuild() {
-        return program(List.of(LAUNCHER.toString()));
+        return program(List.of());
+    }
+
+    /** From now on starts it with that launcher of {@code bin}, such as {@code coordinator}. */
+    public NodeProcess launcher(String name) {
+        launcher = name;
+        return thisBuild();
+    }
+
+    /** From now on starts it in that working directory with its options alone, so they have to name its port. */
+    public NodeProcess asTypedIn(Path directory) {
+        typedIn = directory;
+        return this;
+    }
+
+    /** From now on gives the launcher that folder of jars, or none, in place of the caller's {@code HUCK_JARS}. */
+    public NodeProcess extraJars(@Nullable Path jars) {
+        extraJars = jars == null ? null : jars.toString();
+        return this;
+    }
+
+    /** From now on starts its process through that. */
+    public NodeProcess startedBy(Starter other) {
+        starter = other;
+        return this;
     }
 
     /** From now on starts it with these flags for the JVM in place of the launcher's. */
@@ -117,7 +146,7 @@ public final class NodeProcess implements AutoCloseable {
 
     /** The same node, with its directory, at another port; this one must not run any more. */
     public NodeProcess elsewhere(int otherPort) {
-        return new NodeProcess(folder, host, otherPort, options);
+        return new NodeProcess(folder, host, otherPort, options).launcher(launcher);
     }
 
     /** Starts it and waits until it listens. */
@@ -130,7 +159,7 @@ public final class NodeProcess implements AutoCloseable {
     /** Waits until it listens. */
     public void awaitListening() throws Exception {
         // The first start with a Java makes the archive of classes, which the launcher allows more than a minute.
-        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(3 * PATIENCE_MILLIS);
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(3 * TIMEOUT_MILLIS);
         while (!printed().contains("listening on " + address())) {
             if (!process().isAlive() || System.nanoTime() > deadline) {
                 dumpThreads();
@@ -168,31 +197,32 @@ public final class NodeProcess implements AutoCloseable {
     public void launch(String... more) throws IOException {
         Files.createDirectories(folder);
         List<String> command = new ArrayList<>(prefix);
-        command.addAll(program);
-        command.addAll(List.of("-p", "" + port));
+        command.addAll(program.isEmpty() ? List.of(Home.bin(launcher).toString()) : program);
+        if (typedIn == null) {
+            command.addAll(List.of("-p", "" + port));
+        }
         if (!host.equals("127.0.0.1")) {
             command.addAll(List.of("-a", host, "--insecure"));
         }
         command.addAll(options);
         command.addAll(Arrays.asList(more));
-        if (!command.contains("-d")) {
+        if (typedIn == null && !command.contains("-d")) {
             command.addAll(List.of("-d", "data"));
         }
         Files.deleteIfExists(folder.resolve("out"));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(folder.toFile())
+        ProcessBuilder builder = Launchers.builder(command)
+                .directory((typedIn == null ? folder : typedIn).toFile())
                 .redirectOutput(folder.resolve("out").toFile())
                 .redirectError(
                         ProcessBuilder.Redirect.appendTo(folder.resolve("err").toFile()));
         Map<String, String> environment = builder.environment();
-        environment.keySet().removeIf(key -> key.startsWith("HUCK_") && !key.equals("HUCK_JARS"));
-        // The build that runs this test has built it, and the same Java runs it.
-        environment.put("HUCK_BUILD", "never");
-        environment.put("JAVA_HOME", System.getProperty("java.home"));
+        if (extraJars != null) {
+            environment.put("HUCK_JARS", extraJars);
+        }
         if (jvmFlags != null) {
             environment.put("HUCK_JVM", jvmFlags);
         }
-        process = builder.start();
+        process = starter.start(builder);
         // One that refuses to start may have ended already.
         Files.writeString(
                 folder.resolve("pid"),
@@ -265,51 +295,24 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     public int awaitExit() throws InterruptedException {
-        if (!process().waitFor(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
+        if (!process().waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
             throw new AssertionError("node " + port + " does not end");
         }
         return process().exitValue();
     }
 
-    /**
-     * Stops its clock: it stays connected and does nothing. The signal is delivered to one thread, and the others run on
-     * until that one gets a processor; so this waits until all of them stand still.
-     */
-    public void pause() throws Exception {
-        signal("STOP");
-        Path tasks = Path.of("/proc/" + process().pid() + "/task");
-        if (Files.isDirectory(tasks)) {
-            ClusterProcesses.await("every thread of node " + port + " stopped", () -> areStopped(tasks) ? this : null);
-        }
+    /** Stops its clock: it stays connected and does nothing. */
+    public void pause() throws IOException {
+        Signals.pause(process());
     }
 
-    private static boolean areStopped(Path tasks) {
-        try (Stream<Path> threads = Files.list(tasks)) {
-            for (Path thread : threads.toList()) {
-                String stat = Files.readString(thread.resolve("stat"));
-                char state = stat.charAt(stat.lastIndexOf(')') + 2);
-                if (state != 'T') {
-                    return false;
-                }
-            }
-        } catch (IOException e) {
-            return false; // A thread that was just ending.
-        }
-        return true;
-    }
-
-    public void resume() throws Exception {
-        signal("CONT");
+    public void resume() throws IOException {
+        Signals.resume(process());
     }
 
     /** Sends a signal and does not wait for what it does. */
-    public void signal(String name) throws Exception {
-        Process kill = new ProcessBuilder("kill", "-" + name, "" + process().pid())
-                .inheritIO()
-                .start();
-        if (kill.waitFor() != 0) {
-            throw new AssertionError("can't send " + name + " to " + process().pid());
-        }
+    public void signal(String name) throws IOException {
+        Signals.send(process(), name);
     }
 
     /** What it printed on standard output since it was started last. */
@@ -345,7 +348,16 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    /** The same for a command that may be done twice, whatever elections there are: see {@link Wire#insist}. */
+    /** The reply with its type; an error if the node does not answer. */
+    public Result result(Object... words) {
+        try (Wire wire = dialer.dial(host, port)) {
+            return wire.result(words);
+        } catch (IOException e) {
+            return new Result.Error("no answer: " + e);
+        }
+    }
+
+    /** The same as {@link #ask} for a command that may be done twice, whatever elections there are: see {@link Wire#insist}. */
     public @Nullable Object insist(Object... words) throws IOException {
         try (Wire wire = dialer.dial(host, port)) {
             return wire.insist(List.<Object[]>of(words)).get(0);

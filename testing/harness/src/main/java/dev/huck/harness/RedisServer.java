@@ -9,18 +9,15 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** A real redis-server, to compare with. */
 public final class RedisServer implements AutoCloseable {
-    private final int port = Ports.free();
-    private final Process process;
+    private final RedisProcess process;
     private final Connection connection;
 
     /** Starts one with its files in a folder, and waits until it has loaded them. */
@@ -30,39 +27,19 @@ public final class RedisServer implements AutoCloseable {
 
     /** The same with another program. */
     public RedisServer(String program, Path folder, String... options) throws Exception {
-        List<String> words = new ArrayList<>(
-                List.of(program, "--port", "" + port, "--bind", "127.0.0.1", "--save", "", "--dir", "" + folder));
-        words.addAll(List.of("--enable-debug-command", "local", "--repl-diskless-sync-delay", "0"));
-        words.addAll(List.of(options));
-        process = new ProcessBuilder(words)
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("redis.log").toFile())
-                .start();
-        connection = connectPatiently();
-        ClusterProcesses.await(
-                "redis-server", () -> ask(Command.of("PING")).result().isError() ? null : this);
-    }
-
-    private Connection connectPatiently() throws Exception {
-        for (int tries = 0; ; tries++) {
-            try {
-                return connect();
-            } catch (ConnectException e) {
-                if (!process.isAlive() || tries * 50L > ClusterProcesses.PATIENCE.toMillis()) {
-                    process.destroyForcibly();
-                    throw e;
-                }
-                Thread.sleep(50);
-            }
-        }
+        List<String> all =
+                new ArrayList<>(List.of("--enable-debug-command", "local", "--repl-diskless-sync-delay", "0"));
+        all.addAll(List.of(options));
+        process = new RedisProcess(Starter.DIRECT, program, folder, Ports.free(), all);
+        connection = connect();
     }
 
     public int port() {
-        return port;
+        return process.port();
     }
 
     public Connection connect() throws IOException {
-        return new Connection(port);
+        return new Connection(port());
     }
 
     public RecordedReply ask(Command command) throws IOException {
@@ -72,8 +49,7 @@ public final class RedisServer implements AutoCloseable {
     @Override
     public void close() throws IOException {
         connection.close();
-        process.destroy();
-        process.onExit().orTimeout(10, TimeUnit.SECONDS).join();
+        process.close();
     }
 
     /** A client that speaks the older protocol unless it says {@code HELLO 3}. */
@@ -85,7 +61,7 @@ public final class RedisServer implements AutoCloseable {
         private Connection(int port) throws IOException {
             socket = new Socket(InetAddress.getLoopbackAddress(), port);
             socket.setTcpNoDelay(true);
-            socket.setSoTimeout((int) ClusterProcesses.PATIENCE.toMillis());
+            socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
             in = new BufferedInputStream(socket.getInputStream());
             out = socket.getOutputStream();
         }

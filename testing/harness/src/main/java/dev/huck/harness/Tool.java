@@ -23,15 +23,12 @@ public final class Tool implements AutoCloseable {
 
     public Tool(Path folder, Map<String, String> variables, Object[] words) throws IOException {
         output = Files.createTempFile(folder, "tool", ".txt");
-        ProcessBuilder builder = new ProcessBuilder(
+        ProcessBuilder builder = Launchers.builder(
                         Arrays.stream(words).map(Object::toString).toList())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         Map<String, String> environment = builder.environment();
-        environment.keySet().removeIf(key -> key.startsWith("HUCK_"));
-        environment.put("HUCK_BUILD", "never");
         environment.put("HUCK_JVM", "-XX:+UseSerialGC -XX:TieredStopAtLevel=1");
-        environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.putAll(variables);
         process = builder.start();
     }
@@ -41,14 +38,14 @@ public final class Tool implements AutoCloseable {
     }
 
     public void awaitText(String text) throws Exception {
-        ClusterProcesses.await(text, () -> !process.isAlive() || printed().contains(text) ? text : null);
+        Await.value(text, () -> !process.isAlive() || printed().contains(text) ? text : null);
         assertTrue(printed().contains(text), printed());
     }
 
     /** Waits for its end, checks how that was, and returns what it has printed. */
     public String ends(int exitCode, String text) throws Exception {
         try (Tool self = this) {
-            assertTrue(process.waitFor(ClusterProcesses.PATIENCE.toSeconds(), TimeUnit.SECONDS), self.printed());
+            assertTrue(process.waitFor(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS), self.printed());
         }
         assertEquals(exitCode, process.exitValue(), printed());
         assertTrue(printed().contains(text), printed());

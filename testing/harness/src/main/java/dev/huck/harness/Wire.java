@@ -1,5 +1,6 @@
 package dev.huck.harness;
 
+import dev.huck.raft.api.Result;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
@@ -18,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** A connection that says exactly what it is told, and hides no error: the test's own client, older protocol. */
+/** A connection that says exactly what it is told, and hides no error: the test's own client. */
 public final class Wire implements AutoCloseable {
     private final Socket socket;
     private final InputStream in;
@@ -54,6 +55,12 @@ public final class Wire implements AutoCloseable {
     public @Nullable Object call(Object... words) throws IOException {
         send(words);
         return receive();
+    }
+
+    /** The same with the reply's type, which tells a status from a string and keeps bytes as they are. */
+    public Result result(Object... words) throws IOException {
+        send(words);
+        return receiveResult();
     }
 
     /** Sends a command and does not wait. */
@@ -108,7 +115,7 @@ public final class Wire implements AutoCloseable {
      * a busy machine, there can be an election at any time.
      */
     public List<Object> insist(List<Object[]> commands) throws IOException {
-        long deadline = System.nanoTime() + ClusterProcesses.PATIENCE.toNanos();
+        long deadline = System.nanoTime() + Await.TIMEOUT.toNanos();
         List<Object> replies = pipeline(commands);
         while (replies.stream().anyMatch(reply -> reply instanceof Failure failure && isTransient(failure.message()))
                 && System.nanoTime() - deadline < 0) {
@@ -134,53 +141,77 @@ public final class Wire implements AutoCloseable {
         }
     }
 
+    /** The next reply or message, as {@link #call} returns it. */
     public @Nullable Object receive() throws IOException {
+        return plain(receiveResult());
+    }
+
+    private static @Nullable Object plain(Result result) {
+        if (result instanceof Result.Array array) {
+            List<@Nullable Object> elements = new ArrayList<>();
+            array.elements().forEach(element -> elements.add(plain(element)));
+            return elements;
+        } else if (result instanceof Result.Error error) {
+            return new Failure(error.message());
+        } else if (result instanceof Result.Int) {
+            return result.asLong();
+        } else if (result instanceof Result.Bool bool) {
+            return bool.value();
+        }
+        return result instanceof Result.Nil ? null : result.asString();
+    }
+
+    /** The next reply or message with its type. A map or a push of RESP3 becomes an array. */
+    public Result receiveResult() throws IOException {
         String line = line();
         String rest = line.substring(1);
         return switch (line.charAt(0)) {
-            case '+' -> rest;
-            case '-' -> new Failure(rest);
-            case ':' -> Long.parseLong(rest);
+            case '+' -> new Result.Simple(rest);
+            case '-' -> new Result.Error(rest);
+            case ':' -> new Result.Int(Long.parseLong(rest));
             case '$' -> bulk(Integer.parseInt(rest));
-            case '*' -> array(Integer.parseInt(rest));
+            case '*', '>' -> array(Integer.parseInt(rest));
+            case '%' -> array(2 * Integer.parseInt(rest));
+            case '#' -> new Result.Bool(rest.equals("t"));
+            case '_' -> new Result.Nil();
             default -> throw new IOException("not a reply: " + line);
         };
     }
 
-    private @Nullable List<Object> array(int count) throws IOException {
+    private Result array(int count) throws IOException {
         if (count < 0) {
-            return null;
+            return new Result.Nil();
         }
-        List<Object> elements = new ArrayList<>();
+        List<Result> elements = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            elements.add(receive());
+            elements.add(receiveResult());
         }
-        return elements;
+        return new Result.Array(elements);
     }
 
-    private @Nullable String bulk(int length) throws IOException {
+    private Result bulk(int length) throws IOException {
         if (length < 0) {
-            return null;
+            return new Result.Nil();
         }
         byte[] bytes = in.readNBytes(length);
         if (bytes.length < length || in.read() != '\r' || in.read() != '\n') {
             throw new EOFException("a reply is cut off");
         }
-        return new String(bytes, StandardCharsets.UTF_8);
+        return new Result.Bulk(bytes);
     }
 
     private String line() throws IOException {
-        StringBuilder line = new StringBuilder();
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (int one = in.read(); one != '\r'; one = in.read()) {
             if (one < 0) {
                 throw new EOFException("closed by the node");
             }
-            line.append((char) one);
+            line.write(one);
         }
-        if (in.read() != '\n' || line.length() == 0) {
-            throw new IOException("not a reply: " + line);
+        if (in.read() != '\n' || line.size() == 0) {
+            throw new IOException("not a reply: " + line.toString(StandardCharsets.UTF_8));
         }
-        return line.toString();
+        return line.toString(StandardCharsets.UTF_8);
     }
 
     @Override

@@ -58,7 +58,7 @@ public final class Writer implements AutoCloseable {
     }
 
     private void await(BooleanSupplier condition) {
-        long deadline = System.nanoTime() + ClusterProcesses.PATIENCE.toNanos();
+        long deadline = System.nanoTime() + Await.TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - deadline > 0 || Thread.currentThread().isInterrupted()) {
                 throw new AssertionError("no write is acknowledged any more; the last error: " + lastError);

@@ -4,14 +4,17 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.harness.Programs;
+import dev.huck.harness.RedisProcess;
+import dev.huck.harness.Starter;
+import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
+import java.util.List;
 import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,17 +26,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RedisDifferentialTest {
     private static final Pattern UNKNOWN = Pattern.compile("-ERR unknown command [^\r\n]*");
 
-    private static RedisServer redis;
+    private static RedisProcess redis;
     private static Served served;
 
     @BeforeAll
     static void open(@TempDir Path directory) throws IOException {
-        Optional<RedisServer> started = RedisServer.start(directory);
-        if (started.isEmpty()) {
-            System.out.println("SKIPPED RedisDifferentialTest: no redis-server is installed");
-        }
-        Assumptions.assumeTrue(started.isPresent(), "no redis-server is installed");
-        redis = started.get();
+        Programs.require("redis-server");
+        redis = new RedisProcess(Starter.DIRECT, "redis-server", directory, Ports.free(), List.of());
         // As many arguments as Redis takes: what it waits for must not be an error here.
         served = new Served(Served.options().maxArguments(Integer.MAX_VALUE).maxCommandBytes(512 << 20), true);
     }
@@ -163,7 +162,7 @@ class RedisDifferentialTest {
 
     private static void assertSame(String stream, String message) throws IOException {
         String expected;
-        try (Wire wire = new Wire(redis.address)) {
+        try (Wire wire = new Wire(redis.address())) {
             expected = wire.exchange(stream);
         }
         assertEquals(errorsAsText(expected), errorsAsText(served.exchange(stream)), message);

@@ -1,11 +1,11 @@
 package dev.huck.bench.scenarios.stage;
 
-import dev.huck.bench.cluster.Patience;
 import dev.huck.bench.cluster.Server;
 import dev.huck.bench.load.Generator;
 import dev.huck.bench.load.Load;
 import dev.huck.bench.load.LoadResult;
 import dev.huck.bench.load.protocol.Mix;
+import dev.huck.harness.Await;
 import java.io.IOException;
 import java.util.List;
 
@@ -41,12 +41,12 @@ public record Sets(int connections, int pipeline, int size, long keys, double ra
 
     /** Sets each key once. Retried, because a new cluster on a busy machine may change its leader. */
     public void fill(Server server) throws IOException {
-        Patience.await("server that accepts " + keys + " keys", () -> run(server, true, MOMENT));
+        Await.retrying("server that accepts " + keys + " keys", () -> run(server, true, MOMENT));
     }
 
     /** Warms up a new server while its JVMs compile. */
     public void settle(Server server, double seconds) throws IOException {
-        Patience.await("server to warm up", () -> run(server, false, seconds));
+        Await.retrying("server to warm up", () -> run(server, false, seconds));
     }
 
     public LoadResult run(Server server, double seconds) throws IOException {

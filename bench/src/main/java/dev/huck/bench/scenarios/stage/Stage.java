@@ -1,6 +1,5 @@
 package dev.huck.bench.scenarios.stage;
 
-import dev.huck.bench.cluster.Children;
 import dev.huck.bench.cluster.HuckCluster;
 import dev.huck.bench.cluster.HuckNode;
 import dev.huck.bench.cluster.Launcher;
@@ -8,6 +7,7 @@ import dev.huck.bench.cluster.RedisServer;
 import dev.huck.bench.cluster.Server;
 import dev.huck.bench.load.Usage;
 import dev.huck.bench.load.Watch;
+import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ public final class Stage {
 
     private static final String CONCURRENT = "-XX:+UseG1GC -XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr";
 
-    private final Children children;
+    private final ChildProcesses children;
     private final Launcher launcher;
     private final Path folder;
     private final boolean quick;
@@ -35,7 +35,7 @@ public final class Stage {
      *
      * @param folder for all files
      */
-    public Stage(Children children, Launcher launcher, Path folder, boolean quick) {
+    public Stage(ChildProcesses children, Launcher launcher, Path folder, boolean quick) {
         this.children = children;
         this.launcher = launcher;
         this.folder = folder;

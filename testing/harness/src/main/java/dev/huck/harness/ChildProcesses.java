@@ -1,13 +1,12 @@
-package dev.huck.bench.cluster;
+package dev.huck.harness;
 
-import dev.huck.bench.baseline.Scratch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Child processes of a run. They and their files are removed however the run ends. */
-public final class Children implements AutoCloseable {
-    private final Scratch scratch;
+public final class ChildProcesses implements Starter, AutoCloseable {
+    private final AutoCloseable cleanup;
     private final List<Process> running = new ArrayList<>();
     private final Thread atExit = new Thread(this::end, "end-children");
     private boolean ended;
@@ -15,19 +14,20 @@ public final class Children implements AutoCloseable {
     /**
      * Creates an empty set.
      *
-     * @param scratch deleted when all processes have ended
+     * @param cleanup closed when all processes have ended, to delete their files
      */
-    public Children(Scratch scratch) {
-        this.scratch = scratch;
+    public ChildProcesses(AutoCloseable cleanup) {
+        this.cleanup = cleanup;
         Runtime.getRuntime().addShutdownHook(atExit);
     }
 
-    /** Starts a process. */
+    @Override
     public synchronized Process start(ProcessBuilder builder) throws IOException {
         if (ended) {
             throw new IOException("the run is ending");
         }
         Process process = builder.start();
+        running.removeIf(other -> !other.isAlive());
         running.add(process);
         return process;
     }
@@ -43,9 +43,9 @@ public final class Children implements AutoCloseable {
         ended = true;
         List.copyOf(running).forEach(this::end);
         try {
-            scratch.close();
-        } catch (IOException e) {
-            System.err.println("can't delete " + scratch.folder() + ": " + e);
+            cleanup.close();
+        } catch (Exception e) {
+            System.err.println("can't delete the files of the run: " + e);
         }
     }
 

@@ -1,0 +1,54 @@
+package dev.huck.harness;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Sends signals to processes. */
+public final class Signals {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+
+    private Signals() {}
+
+    /** Sends a signal such as {@code TERM}, and does not wait for its effect. */
+    public static void send(Process process, String name) throws IOException {
+        // The shell's built-in, because not every system has the program.
+        Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
+                .redirectErrorStream(true)
+                .start();
+        if (kill.onExit().join().exitValue() != 0) {
+            throw new IOException("can't send " + name + " to process " + process.pid());
+        }
+    }
+
+    /**
+     * Stops a process: it stays connected and does nothing. The signal is delivered to one thread, and the others run on until
+     * that one gets a processor; so this waits until all of them have stopped.
+     */
+    public static void pause(Process process) throws IOException {
+        send(process, "STOP");
+        Path tasks = Path.of("/proc/" + process.pid() + "/task");
+        if (Files.isDirectory(tasks)) {
+            // A thread that is just ending causes an IOException.
+            Await.retrying("stop of process " + process.pid(), POLL_NANOS, () -> areStopped(tasks) ? tasks : null);
+        }
+    }
+
+    public static void resume(Process process) throws IOException {
+        send(process, "CONT");
+    }
+
+    private static boolean areStopped(Path tasks) throws IOException {
+        try (Stream<Path> threads = Files.list(tasks)) {
+            for (Path thread : threads.toList()) {
+                String stat = Files.readString(thread.resolve("stat"));
+                if (stat.charAt(stat.lastIndexOf(')') + 2) != 'T') {
+                    return false;
+                }
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,12 @@
+/** Starts, awaits and stops processes, for tests and benchmarks. */
+@org.jspecify.annotations.NullMarked
+module dev.huck.harness {
+    requires transitive dev.huck.raft.api;
+    requires static org.jspecify;
+
+    // For tests alone: the benchmarks run without them.
+    requires static dev.huck.raft.testkit;
+    requires static org.junit.jupiter.api;
+
+    exports dev.huck.harness;
+}
