@@ -1,4 +1,4 @@
-package dev.huck.example.tickets;
+package dev.huck.system.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;

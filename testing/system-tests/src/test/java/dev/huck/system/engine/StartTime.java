@@ -1,4 +1,4 @@
-package dev.huck.example.tickets;
+package dev.huck.system.engine;
 
 import dev.huck.raft.testkit.cluster.TestCluster;
 

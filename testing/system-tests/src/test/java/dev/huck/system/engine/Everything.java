@@ -1,4 +1,4 @@
-package dev.huck.example.tickets;
+package dev.huck.system.engine;
 
 import static dev.huck.raft.api.Arity.arity;
 

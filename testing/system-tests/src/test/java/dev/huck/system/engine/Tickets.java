@@ -1,0 +1,14 @@
+package dev.huck.system.engine;
+
+import dev.huck.json.Machines;
+import dev.huck.raft.api.Machine;
+
+/** A counter, for tests in which the machine does not matter. */
+final class Tickets {
+    private long last;
+
+    static Machine machine() {
+        return Machines.json(
+                new Tickets(), commands -> commands.write("ticket", (state, context, command) -> ++state.last));
+    }
+}
