@@ -20,6 +20,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,8 +29,17 @@ import org.junit.jupiter.api.io.TempDir;
 /** Clients need not know who leads: any node serves them, or tells them in the way that they expect. */
 @Timeout(180)
 class AnyNodeIT {
+    /** With the default {@code --redirect}. */
+    @AutoClose
+    private static ClusterProcesses shared;
+
     @TempDir
     Path folder;
+
+    @BeforeAll
+    static void createCluster(@TempDir Path folder) {
+        shared = ClusterProcesses.steady(folder);
+    }
 
     private ClusterProcesses threeNodes(String... options) throws Exception {
         ClusterProcesses cluster = ClusterProcesses.steady(folder, options);
@@ -47,31 +58,31 @@ class AnyNodeIT {
     @Test
     void redisCliWorksInAllItsWaysAtANodeThatDoesNotLead() throws Exception {
         Programs.require("redis-cli");
-        try (ClusterProcesses cluster = threeNodes()) {
-            String port = "" + follower(cluster).port();
-            assertEquals("OK\n", cli("", port, "SET", "a", "1"));
-            assertEquals("2\n", cli("", port, "-3", "INCR", "a"));
-            assertEquals("2\n", cli("", port, "-c", "GET", "a"));
-            assertEquals("3\n4\n", cli("incr a\nincr a\n", port));
-            assertEquals("a\n", cli("", port, "--scan"));
-            assertTrue(cli("SET b 1\r\nSET c 2\r\n", port, "--pipe").contains("errors: 0, replies: 2"));
-            assertTrue(cli("", port, "-i", "0.1", "-r", "2", "INFO", "server").contains("redis_version:"));
-            assertTrue(cli("", port, "--cluster", "check", "127.0.0.1:" + port).contains("All 16384 slots covered"));
-        }
+        SharedCluster.reset(shared);
+        String port = "" + follower(shared).port();
+        assertEquals("OK\n", cli("", port, "SET", "a", "1"));
+        assertEquals("2\n", cli("", port, "-3", "INCR", "a"));
+        assertEquals("2\n", cli("", port, "-c", "GET", "a"));
+        assertEquals("3\n4\n", cli("incr a\nincr a\n", port));
+        assertEquals("a\n", cli("", port, "--scan"));
+        assertTrue(cli("SET b 1\r\nSET c 2\r\n", port, "--pipe").contains("errors: 0, replies: 2"));
+        assertTrue(cli("", port, "-i", "0.1", "-r", "2", "INFO", "server").contains("redis_version:"));
+        assertTrue(cli("", port, "--cluster", "check", "127.0.0.1:" + port).contains("All 16384 slots covered"));
     }
 
     /** Commands that arrive meanwhile wait, wherever they arrive. */
     @Test
     void nobodySeesAHandOver() throws Exception {
+        SharedCluster.reset(shared);
         AtomicBoolean stopped = new AtomicBoolean();
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (ClusterProcesses cluster = threeNodes()) {
+        try {
             List<Future<Long>> clients = new ArrayList<>();
-            for (NodeProcess node : cluster.nodes()) {
+            for (NodeProcess node : shared.nodes()) {
                 clients.add(threads.submit(() -> increments(node, stopped)));
             }
             for (int i = 0; i < 3; i++) {
-                NodeProcess leader = cluster.awaitLeader();
+                NodeProcess leader = shared.awaitLeader();
                 assertEquals("OK", leader.ask("RAFT", "TRANSFER"));
                 Thread.sleep(100); // The clients go on for a while.
             }
@@ -80,7 +91,7 @@ class AnyNodeIT {
             for (Future<Long> client : clients) {
                 done += client.get();
             }
-            assertEquals("" + done, cluster.awaitLeader().ask("GET", "counter"));
+            assertEquals("" + done, shared.awaitLeader().ask("GET", "counter"));
         } finally {
             stopped.set(true);
             threads.shutdownNow();
@@ -109,21 +120,19 @@ class AnyNodeIT {
 
     @Test
     void lettuceLeavesANodeThatIsStoppedWithoutAnError() throws Exception {
-        try (ClusterProcesses cluster = threeNodes()) {
-            NodeProcess leader = cluster.awaitLeader();
-            RedisClient client = RedisClient.create("redis://127.0.0.1:" + leader.port());
-            ExecutorService threads = Executors.newSingleThreadExecutor();
-            try (StatefulRedisConnection<String, String> connection = client.connect()) {
-                Future<Integer> ended = threads.submit(leader::terminate);
-                long sent = 0;
-                while (!ended.isDone() || sent < 100) {
-                    assertEquals(++sent, connection.sync().incr("moved"));
-                }
-                assertEquals(0, ended.get());
-            } finally {
-                threads.shutdownNow();
-                client.shutdown();
+        NodeProcess leader = SharedCluster.reset(shared);
+        RedisClient client = RedisClient.create("redis://127.0.0.1:" + leader.port());
+        ExecutorService threads = Executors.newSingleThreadExecutor();
+        try (StatefulRedisConnection<String, String> connection = client.connect()) {
+            Future<Integer> ended = threads.submit(leader::terminate);
+            long sent = 0;
+            while (!ended.isDone() || sent < 100) {
+                assertEquals(++sent, connection.sync().incr("moved"));
             }
+            assertEquals(0, ended.get());
+        } finally {
+            threads.shutdownNow();
+            client.shutdown();
         }
     }
 

@@ -10,6 +10,8 @@ import dev.huck.harness.Wire;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,61 +19,63 @@ import org.junit.jupiter.api.io.TempDir;
 /** Transactions and {@code WAIT} while nodes die or stand still. */
 @Tag("ci")
 class TransactionsIT {
-    @TempDir
-    Path folder;
+    @AutoClose
+    private static ClusterProcesses cluster;
+
+    @BeforeAll
+    static void createCluster(@TempDir Path folder) {
+        cluster = ClusterProcesses.steady(folder);
+    }
 
     @Test
     void transactionThatWasBegunUnderOneLeaderEndsUnderTheNext() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.steady(folder).grow(3)) {
-            NodeProcess leader = cluster.awaitLeader();
-            List<NodeProcess> others = cluster.others(leader);
-            awaitTransactions(others.get(0));
-            try (Wire untouched = new Wire(others.get(0).port());
-                    Wire overtaken = new Wire(others.get(1).port())) {
-                queue(untouched, "a");
-                queue(overtaken, "b");
-                leader.kill();
-                NodeProcess next = cluster.awaitLeader();
-                assertEquals("OK", next.ask("SET", "b", "10"));
+        NodeProcess leader = SharedCluster.reset(cluster);
+        List<NodeProcess> others = cluster.others(leader);
+        awaitTransactions(others.get(0));
+        try (Wire untouched = new Wire(others.get(0).port());
+                Wire overtaken = new Wire(others.get(1).port())) {
+            queue(untouched, "a");
+            queue(overtaken, "b");
+            leader.kill();
+            NodeProcess next = cluster.awaitLeader();
+            assertEquals("OK", next.ask("SET", "b", "10"));
 
-                assertEquals(List.of(1L, 1L), untouched.call("EXEC"));
-                assertNull(overtaken.call("EXEC"));
-                assertEquals(List.of("1", "10", "1"), next.ask("MGET", "a", "b", "both"));
-            }
+            assertEquals(List.of(1L, 1L), untouched.call("EXEC"));
+            assertNull(overtaken.call("EXEC"));
+            assertEquals(List.of("1", "10", "1"), next.ask("MGET", "a", "b", "both"));
         }
     }
 
     @Test
     void withoutEnoughNodesWaitWaitsAndExecSaysThatItsOutcomeIsUnknown() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.steady(folder).grow(3)) {
-            NodeProcess leader = cluster.awaitLeader();
-            List<NodeProcess> others = cluster.others(leader);
-            awaitTransactions(leader);
-            try (Wire client = new Wire(leader.port())) {
-                others.get(0).pause();
-                assertEquals("OK", client.call("SET", "k", "v"));
-                assertEquals(1L, client.call("WAIT", 2, 100));
-                client.send("WAIT", 2, 0);
-                others.get(0).resume();
-                assertEquals(2L, client.receive());
+        NodeProcess leader = SharedCluster.reset(cluster);
+        List<NodeProcess> others = cluster.others(leader);
+        awaitTransactions(leader);
+        try (Wire client = new Wire(leader.port())) {
+            others.get(0).pause();
+            assertEquals("OK", client.call("SET", "k", "v"));
+            assertEquals(1L, client.call("WAIT", 2, 100));
+            client.send("WAIT", 2, 0);
+            others.get(0).resume();
+            assertEquals(2L, client.receive());
 
-                queue(client, "a");
-                for (NodeProcess other : others) {
-                    other.pause();
-                }
-                Object reply = client.call("EXEC");
-                assertTrue(
-                        reply instanceof Wire.Failure failure
-                                && failure.message().startsWith("UNKNOWN"),
-                        "" + reply);
+            queue(client, "a");
+            for (NodeProcess other : others) {
+                other.pause();
             }
+            Object reply = client.call("EXEC");
+            assertTrue(
+                    reply instanceof Wire.Failure failure
+                            && failure.message().startsWith("UNKNOWN"),
+                    "" + reply);
+        } finally {
             for (NodeProcess other : others) {
                 other.resume();
             }
-            List<?> both = ClusterProcesses.await(
-                    "a read", () -> leader.ask("MGET", "a", "both") instanceof List<?> values ? values : null);
-            assertEquals(both.get(0), both.get(1), "all of it or nothing");
         }
+        List<?> both = ClusterProcesses.await(
+                "a read", () -> leader.ask("MGET", "a", "both") instanceof List<?> values ? values : null);
+        assertEquals(both.get(0), both.get(1), "all of it or nothing");
     }
 
     /** They are there once the leader has heard that all members know them. */

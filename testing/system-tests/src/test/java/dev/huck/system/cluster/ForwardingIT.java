@@ -17,6 +17,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,8 +32,9 @@ class ForwardingIT {
     private static final int CLIENTS = 4;
     private static final int DEPTH = 8;
 
-    @TempDir
-    Path folder;
+    /** Each test starts again the nodes that it kills. */
+    @AutoClose
+    private static ClusterProcesses cluster;
 
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final AtomicLong answered = new AtomicLong();
@@ -38,14 +42,26 @@ class ForwardingIT {
     /** What a client knows in the end: of so many increments how many were acknowledged, and how many may have been done. */
     private record Count(long acknowledged, long unknown) {}
 
+    @BeforeAll
+    static void startCluster(@TempDir Path folder) throws Exception {
+        cluster = new ClusterProcesses(folder, "--forward", "--follower-reads");
+        cluster.grow(3);
+    }
+
+    @BeforeEach
+    void deleteKeys() throws Exception {
+        assertEquals("OK", cluster.awaitLeader().insist("FLUSHALL"));
+        cluster.awaitCaughtUp();
+    }
+
     @Test
     void whatIsForwardedIsDoneOnceAndAnsweredInOrderThoughLeadersAreKilled() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
-        try (ClusterProcesses cluster = new ClusterProcesses(folder, "--forward").grow(3)) {
+        try {
             List<Future<Count>> clients = new ArrayList<>();
             for (int i = 0; i < CLIENTS; i++) {
                 int number = i;
-                clients.add(threads.submit(() -> increments(cluster, number)));
+                clients.add(threads.submit(() -> increments(number)));
             }
             for (int kill = 0; kill < 3; kill++) {
                 awaitAnswered(300);
@@ -79,12 +95,12 @@ class ForwardingIT {
     }
 
     /** Sends pipelines to nodes that do not lead, with a mark of its own between the increments. */
-    private Count increments(ClusterProcesses cluster, int client) throws Exception {
+    private Count increments(int client) throws Exception {
         long acknowledged = 0;
         long unknown = 0;
         long mark = 0;
         while (!stopped.get()) {
-            List<NodeProcess> followers = followers(cluster);
+            List<NodeProcess> followers = followers();
             if (followers.isEmpty()) {
                 Thread.sleep(10);
                 continue;
@@ -123,7 +139,7 @@ class ForwardingIT {
         return new Count(acknowledged, unknown);
     }
 
-    private static List<NodeProcess> followers(ClusterProcesses cluster) {
+    private static List<NodeProcess> followers() {
         return cluster.alive().stream()
                 .filter(node -> node.stats().getOrDefault("state", "").equals("Follower"))
                 .toList();
@@ -132,9 +148,9 @@ class ForwardingIT {
     @Test
     void aFollowerThatAnswersReadsHasAllThatWasAcknowledgedBefore() throws Exception {
         ExecutorService threads = Executors.newFixedThreadPool(1);
-        try (ClusterProcesses cluster = new ClusterProcesses(folder, "--follower-reads").grow(3)) {
+        try {
             AtomicLong written = new AtomicLong();
-            Future<Long> writer = threads.submit(writes(cluster, written));
+            Future<Long> writer = threads.submit(writes(written));
             long reads = 0;
             long refused = 0;
             for (int round = 0; round < 3; round++) {
@@ -168,7 +184,7 @@ class ForwardingIT {
     }
 
     /** Increments through whoever leads, one after the other; what is acknowledged is written down. */
-    private Callable<Long> writes(ClusterProcesses cluster, AtomicLong written) {
+    private Callable<Long> writes(AtomicLong written) {
         return () -> {
             while (!stopped.get()) {
                 try (Wire wire = new Wire(cluster.awaitLeader().port())) {

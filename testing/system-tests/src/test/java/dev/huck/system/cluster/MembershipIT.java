@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,8 +31,18 @@ import org.junit.jupiter.api.io.TempDir;
 class MembershipIT {
     private static final int KEYS = Size.of("huck.it.many.keys", 5_000, 100_000);
 
+    /** Three voters with {@code --redirect try}, for the tests that change no member. */
+    @AutoClose
+    private static ClusterProcesses shared;
+
     @TempDir
     Path folder;
+
+    @BeforeAll
+    static void startCluster(@TempDir Path folder) throws Exception {
+        shared = ClusterProcesses.steady(folder, "--redirect", "try");
+        shared.grow(3);
+    }
 
     @Test
     void fourthNodeJoinsBySnapshotAndTheLeaderLeaves() throws Exception {
@@ -101,14 +113,12 @@ class MembershipIT {
 
     @Test
     void nodeThatJoinedStartsAgainWithTheSameOptions() throws Exception {
-        try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(3)) {
-            NodeProcess third = cluster.nodes().get(2);
-            assertEquals(0, third.terminate(), third.complained());
-            third.start();
-            cluster.awaitVoters(3);
-            cluster.awaitCaughtUp();
-            assertEquals(6, ((List<?>) third.ask("RAFTPEERS")).size());
-        }
+        NodeProcess third = shared.nodes().get(2);
+        assertEquals(0, third.terminate(), third.complained());
+        third.start();
+        shared.awaitVoters(3);
+        shared.awaitCaughtUp();
+        assertEquals(6, ((List<?>) third.ask("RAFTPEERS")).size());
     }
 
     @Test
@@ -125,16 +135,13 @@ class MembershipIT {
 
     @Test
     void commandAtTheWrongNodeIsToldTheRightOne() throws Exception {
-        try (ClusterProcesses cluster =
-                ClusterProcesses.steady(folder, "--redirect", "try").grow(3)) {
-            NodeProcess leader = cluster.awaitLeader();
-            for (NodeProcess follower : cluster.others(leader)) {
-                assertEquals(new Wire.Failure("TRY " + leader.address()), follower.ask("SET", "k", "v"));
-                assertEquals(new Wire.Failure("TRY " + leader.address()), follower.ask("GET", "k"));
-                assertInstanceOf(Wire.Failure.class, follower.ask("RAFTREMOVEPEER", leader.address()));
-            }
-            assertEquals(new Wire.Failure("peer is unknown"), leader.ask("RAFTREMOVEPEER", "127.0.0.1:1"));
+        NodeProcess leader = shared.awaitLeader();
+        for (NodeProcess follower : shared.others(leader)) {
+            assertEquals(new Wire.Failure("TRY " + leader.address()), follower.ask("SET", "k", "v"));
+            assertEquals(new Wire.Failure("TRY " + leader.address()), follower.ask("GET", "k"));
+            assertInstanceOf(Wire.Failure.class, follower.ask("RAFTREMOVEPEER", leader.address()));
         }
+        assertEquals(new Wire.Failure("peer is unknown"), leader.ask("RAFTREMOVEPEER", "127.0.0.1:1"));
     }
 
     @Test
@@ -163,13 +170,11 @@ class MembershipIT {
 
     @Test
     void whatIsNoAddressIsRefusedAtOnce() throws Exception {
-        try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(1)) {
-            for (String address :
-                    List.of("nonsense", "", "a:b:c", "127.0.0.1:0", "127.0.0.1:65536", "http://127.0.0.1:7481")) {
-                assertEquals(
-                        new Wire.Failure("ERR invalid address '" + address + "': expected host:port"),
-                        cluster.awaitLeader().ask("RAFTADDPEER", address));
-            }
+        for (String address :
+                List.of("nonsense", "", "a:b:c", "127.0.0.1:0", "127.0.0.1:65536", "http://127.0.0.1:7481")) {
+            assertEquals(
+                    new Wire.Failure("ERR invalid address '" + address + "': expected host:port"),
+                    shared.awaitLeader().ask("RAFTADDPEER", address));
         }
     }
 

@@ -195,7 +195,7 @@ class StartFailureIT {
     @Test
     void clusterThatIsNotThere() throws Exception {
         int nobody = Ports.free();
-        String line = refusal(3, Ports.free(), "-j", "" + nobody, "--join-timeout", "2s");
+        String line = refusal(3, Ports.free(), "-j", "" + nobody, "--join-timeout", "100ms");
         assertTrue(line.contains("127.0.0.1:" + nobody), line);
     }
 

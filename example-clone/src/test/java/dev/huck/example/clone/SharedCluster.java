@@ -1,0 +1,26 @@
+package dev.huck.example.clone;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+
+/** Lets the tests of a class use the same three nodes, in any order. */
+final class SharedCluster {
+    private SharedCluster() {}
+
+    /** Starts the nodes that do not run, waits until all have caught up, deletes all keys, and returns the leader. */
+    static NodeProcess reset(ClusterProcesses cluster) throws Exception {
+        if (cluster.nodes().isEmpty()) {
+            cluster.grow(3);
+        }
+        for (NodeProcess node : cluster.nodes()) {
+            if (!node.isAlive()) {
+                node.start();
+            }
+        }
+        assertEquals("OK", cluster.awaitLeader().insist("FLUSHALL"));
+        cluster.awaitCaughtUp();
+        return cluster.awaitLeader();
+    }
+}
