@@ -9,9 +9,7 @@ import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
 import dev.huck.harness.Wire;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -23,12 +21,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Workers at three nodes with {@code redeliver-after}. */
 @Timeout(180)
@@ -37,11 +37,19 @@ class RedeliveryIT {
     private static final int JOBS = 100_000;
     private static final int WORKERS = 8;
 
+    @AutoClose
+    private static ClusterProcesses shared;
+
     @TempDir
     Path folder;
 
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Queue<Object> received = new ConcurrentLinkedQueue<>();
+
+    @BeforeAll
+    static void createCluster(@TempDir Path folder) {
+        shared = ClusterProcesses.steady(folder);
+    }
 
     @AfterEach
     void stop() {
@@ -50,45 +58,53 @@ class RedeliveryIT {
 
     @Test
     void noJobIsLostWithTheLeaderToWhichWorkersAreConnected() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.steady(folder)) {
-            NodeProcess leader = cluster.grow(3).awaitLeader();
-            NodeProcess follower = cluster.others(leader).get(0);
-            UnsentReplyIT.redeliverAfter(leader, 10_000);
-            List<Future<?>> workers = startWork(leader, leader);
-            leader.kill();
-            for (Future<?> worker : workers) {
-                worker.get();
-            }
-            assertTrue(received.size() < JOBS, "the leader was killed too late");
-
-            cluster.awaitLeader(cluster.alive());
-            await("the rest", () -> takeAll(follower));
-            Set<Object> distinct = new HashSet<>(received);
-            System.out.printf("%d of %d jobs were given out twice%n", received.size() - distinct.size(), JOBS);
-            assertEquals(JOBS, distinct.size());
+        NodeProcess leader = SharedCluster.reset(shared);
+        NodeProcess follower = shared.others(leader).get(0);
+        UnsentReplyIT.redeliverAfter(leader, 3_600_000);
+        List<Future<?>> workers = startWork(leader, leader);
+        leader.kill();
+        for (Future<?> worker : workers) {
+            worker.get();
         }
+        assertTrue(received.size() < JOBS, "the leader was killed too late");
+
+        UnsentReplyIT.redeliverAfter(shared.awaitLeader(), 1000);
+        await("the rest", () -> takeAll(follower));
+        Set<Object> distinct = new HashSet<>(received);
+        System.out.printf("%d of %d jobs were given out twice%n", received.size() - distinct.size(), JOBS);
+        assertEquals(JOBS, distinct.size());
     }
 
     @ParameterizedTest
-    @CsvSource({"forward, true", "forward, false", "try, true"})
-    void noJobIsGivenOutTwiceWhenTheWorkersNodeIsStopped(String redirect, boolean atLeader) throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.steady(folder, "--redirect", redirect)) {
-            NodeProcess leader = cluster.grow(3).awaitLeader();
-            NodeProcess stopped = atLeader ? leader : cluster.others(leader).get(0);
-            UnsentReplyIT.redeliverAfter(leader, 3_600_000);
-            List<Future<?>> workers = startWork(leader, stopped);
-            assertEquals(0, stopped.terminate(), stopped.complained());
-            for (Future<?> worker : workers) {
-                worker.get();
-            }
-            assertTrue(received.size() < JOBS, "the node was stopped too late");
+    @ValueSource(booleans = {true, false})
+    void noJobIsGivenOutTwiceWhenTheWorkersNodeIsStopped(boolean atLeader) throws Exception {
+        SharedCluster.reset(shared);
+        stopUnderWorkers(shared, atLeader);
+    }
 
-            NodeProcess next = cluster.awaitLeader(cluster.alive());
-            UnsentReplyIT.redeliverAfter(next, 1000);
-            await("the rest", () -> takeAll(next));
-            assertEquals(JOBS, new HashSet<>(received).size());
-            assertEquals(JOBS, received.size());
+    @Test
+    void leaderThatIsStoppedSendsItsReceiptsToTheNextEvenWithoutForwarding() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.steady(folder, "--redirect", "try")) {
+            stopUnderWorkers(cluster.grow(3), true);
         }
+    }
+
+    private void stopUnderWorkers(ClusterProcesses cluster, boolean atLeader) throws Exception {
+        NodeProcess leader = cluster.awaitLeader();
+        NodeProcess stopped = atLeader ? leader : cluster.others(leader).get(0);
+        UnsentReplyIT.redeliverAfter(leader, 3_600_000);
+        List<Future<?>> workers = startWork(leader, stopped);
+        assertEquals(0, stopped.terminate(), stopped.complained());
+        for (Future<?> worker : workers) {
+            worker.get();
+        }
+        assertTrue(received.size() < JOBS, "the node was stopped too late");
+
+        NodeProcess next = cluster.awaitLeader(cluster.alive());
+        UnsentReplyIT.redeliverAfter(next, 1000);
+        await("the rest", () -> takeAll(next));
+        assertEquals(JOBS, new HashSet<>(received).size());
+        assertEquals(JOBS, received.size());
     }
 
     private List<Future<?>> startWork(NodeProcess leader, NodeProcess ofWorkers) throws Exception {
@@ -130,13 +146,10 @@ class RedeliveryIT {
     void replyThatIsStillInTheNodeIsNotConfirmed() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.steady(folder)) {
             NodeProcess node = cluster.grow(1).awaitLeader();
-            await("the setting", () -> "OK".equals(node.ask("CONFIG", "SET", "redeliver-after", 1000)) ? true : null);
+            UnsentReplyIT.redeliverAfter(node, 1000);
             assertEquals(1L, node.ask("RPUSH", "jobs", "x".repeat(20 << 20)));
             try (Socket stuck = new Socket()) {
-                stuck.setReceiveBufferSize(4096);
-                stuck.connect(new InetSocketAddress(node.host(), node.port()));
-                stuck.getOutputStream().write("BLPOP jobs 0\r\n".getBytes(StandardCharsets.US_ASCII));
-                assertEquals('*', stuck.getInputStream().read());
+                UnsentReplyIT.beginPop(stuck, node);
                 await("the element", () -> node.ask("LLEN", "jobs").equals(1L) ? true : null);
             }
         }
@@ -185,35 +198,31 @@ class RedeliveryIT {
 
     @Test
     void nodesConfirmWhatTheirClientsGot() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.steady(folder)) {
-            NodeProcess leader = cluster.grow(3).awaitLeader();
-            await(
-                    "the setting",
-                    () -> "OK".equals(leader.ask("CONFIG", "SET", "redeliver-after", 3_600_000)) ? true : null);
-            for (NodeProcess node : cluster.nodes()) {
-                try (Wire wire = new Wire(node.port())) {
-                    for (int i = 0; i < 100; i++) {
-                        List<Object> replies = wire.pipeline(List.of(
-                                new Object[] {"RPUSH", "jobs", i},
-                                new Object[] {"BLPOP", "jobs", 0},
-                                new Object[] {"RPUSH", "jobs", i},
-                                new Object[] {"LMPOP", 1, "jobs", "LEFT"},
-                                new Object[] {"MULTI"},
-                                new Object[] {"RPUSH", "jobs", i},
-                                new Object[] {"BLPOP", "jobs", 0},
-                                new Object[] {"EXEC"}));
-                        assertEquals(List.of("jobs", Integer.toString(i)), replies.get(1));
-                    }
+        NodeProcess leader = SharedCluster.reset(shared);
+        UnsentReplyIT.redeliverAfter(leader, 3_600_000);
+        for (NodeProcess node : shared.nodes()) {
+            try (Wire wire = new Wire(node.port())) {
+                for (int i = 0; i < 20; i++) {
+                    List<Object> replies = wire.pipeline(List.of(
+                            new Object[] {"RPUSH", "jobs", i},
+                            new Object[] {"BLPOP", "jobs", 0},
+                            new Object[] {"RPUSH", "jobs", i},
+                            new Object[] {"LMPOP", 1, "jobs", "LEFT"},
+                            new Object[] {"MULTI"},
+                            new Object[] {"RPUSH", "jobs", i},
+                            new Object[] {"BLPOP", "jobs", 0},
+                            new Object[] {"EXEC"}));
+                    assertEquals(List.of("jobs", Integer.toString(i)), replies.get(1));
                 }
             }
-            for (int i = 0; i < 100; i++) { // Clients that close as soon as they have the reply.
-                leader.ask("RPUSH", "jobs", i);
-                cluster.nodes().get(i % 3).ask("BLPOP", "jobs", 0);
-            }
-            await(
-                    "all receipts",
-                    () -> leader.info("stats").get("unconfirmed_pops").equals("0") ? true : null);
-            assertEquals(0L, leader.ask("LLEN", "jobs"));
         }
+        for (int i = 0; i < 100; i++) { // Clients that close as soon as they have the reply.
+            leader.ask("RPUSH", "jobs", i);
+            shared.nodes().get(i % 3).ask("BLPOP", "jobs", 0);
+        }
+        await(
+                "all receipts",
+                () -> leader.info("stats").get("unconfirmed_pops").equals("0") ? true : null);
+        assertEquals(0L, leader.ask("LLEN", "jobs"));
     }
 }

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,16 +31,20 @@ class UnsentReplyIT {
         return ClusterProcesses.steady(folder);
     }
 
+    /** The element is taken under the default setting. {@code RedeliveryTest} checks how long that keeps it. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void elementComesBackWithRedelivery(boolean atLeader) throws Exception {
+    void elementComesBackByDefault(boolean atLeader) throws Exception {
         try (ClusterProcesses cluster = cluster()) {
             NodeProcess leader = cluster.grow(3).awaitLeader();
             NodeProcess killed = atLeader ? leader : cluster.others(leader).get(0);
             NodeProcess other = cluster.others(leader).get(1);
-            redeliverAfter(other, 3_600_000);
-            assertEquals(1L, other.ask("RPUSH", "jobs", JOB));
-            killDuringPop(killed);
+            assertEquals(1L, other.insist("RPUSH", "jobs", JOB));
+            try (Socket stuck = new Socket()) {
+                beginPop(stuck, killed);
+                redeliverAfter(other, 3_600_000); // However long the election takes.
+                killed.kill();
+            }
             cluster.awaitLeader(cluster.alive());
             assertEquals(0L, other.insist("LLEN", "jobs"));
             redeliverAfter(other, 1000);
@@ -48,26 +52,19 @@ class UnsentReplyIT {
         }
     }
 
-    @Test
-    void elementComesBackByDefaultWhenTheLeaderDies() throws Exception {
-        try (ClusterProcesses cluster = cluster()) {
-            NodeProcess leader = cluster.grow(3).awaitLeader();
-            NodeProcess other = cluster.others(leader).get(0);
-            assertEquals(1L, other.insist("RPUSH", "jobs", JOB));
-            killDuringPop(leader);
-            cluster.awaitLeader(cluster.alive());
-            awaitJob(other);
+    static void killDuringPop(NodeProcess node) throws Exception {
+        try (Socket stuck = new Socket()) {
+            beginPop(stuck, node);
+            node.kill();
         }
     }
 
-    static void killDuringPop(NodeProcess node) throws Exception {
-        try (Socket stuck = new Socket()) {
-            stuck.setReceiveBufferSize(4096);
-            stuck.connect(new InetSocketAddress(node.host(), node.port()));
-            stuck.getOutputStream().write("BLPOP jobs 0\r\n".getBytes(StandardCharsets.US_ASCII));
-            assertEquals('*', stuck.getInputStream().read());
-            node.kill();
-        }
+    /** Connects, pops, and reads only the first byte of the reply. */
+    static void beginPop(Socket stuck, NodeProcess node) throws IOException {
+        stuck.setReceiveBufferSize(4096);
+        stuck.connect(new InetSocketAddress(node.host(), node.port()));
+        stuck.getOutputStream().write("BLPOP jobs 0\r\n".getBytes(StandardCharsets.US_ASCII));
+        assertEquals('*', stuck.getInputStream().read());
     }
 
     static void awaitJob(NodeProcess node) throws Exception {

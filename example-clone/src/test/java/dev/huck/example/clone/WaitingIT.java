@@ -21,16 +21,28 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that wait for jobs at all nodes, while some leave and leaders are killed, changed and paused. */
+/**
+ * Clients that wait for jobs at all nodes, while some leave and leaders are killed, changed and paused. No job is lost or taken
+ * twice, and clients are served in the order in which they came.
+ */
 @Timeout(180)
 @Tag("ci")
 class WaitingIT {
     private static final int CLIENTS = 6;
+    private static final int IN_LINE = 12;
+
+    @AutoClose
+    private static ClusterProcesses shared;
 
     @TempDir
     Path folder;
@@ -42,6 +54,28 @@ class WaitingIT {
     private final AtomicInteger unknown = new AtomicInteger();
 
     private final Queue<Integer> pushed = new ConcurrentLinkedQueue<>();
+    private final List<Wire> wires = new ArrayList<>();
+
+    @BeforeAll
+    static void createCluster(@TempDir Path folder) {
+        shared = ClusterProcesses.steady(folder, "--request-timeout", "60s", "--memory-budget", "8MB");
+    }
+
+    @AfterEach
+    void disconnect() throws IOException {
+        for (Wire wire : wires) {
+            wire.close();
+        }
+    }
+
+    /** Returns the leader. */
+    private static NodeProcess resetShared() throws Exception {
+        NodeProcess leader = SharedCluster.reset(shared);
+        for (NodeProcess node : shared.nodes()) {
+            awaitWaiting(node, 0);
+        }
+        return leader;
+    }
 
     @Test
     void everyJobIsTakenOnceWhateverHappensToLeadersAndClients() throws Exception {
@@ -105,23 +139,21 @@ class WaitingIT {
     /** The leader hears of the push before it hears that the client has left. */
     @Test
     void whatIsPushedJustAfterAFollowersClientHasLeftIsNotLost() throws Exception {
-        try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(2)) {
-            NodeProcess leader = cluster.awaitLeader();
-            NodeProcess follower = cluster.others(leader).get(0);
-            try (Wire pusher = new Wire(leader.port())) {
-                for (int job = 0; job < 20; job++) {
-                    String list = "jobs" + job;
-                    try (Wire worker = new Wire(follower.port())) {
-                        worker.send("BLPOP", list, "0");
-                        awaitWaiting(follower, 1);
-                        worker.end();
-                        assertEquals(1L, pusher.call("RPUSH", list, "job"));
-                        int delivered = worker.rest().contains("job\r") ? 1 : 0;
-                        awaitWaiting(follower, 0);
-                        ClusterProcesses.await(
-                                "the job of " + list,
-                                () -> leader.ask("LLEN", list).equals(1L - delivered) ? list : null);
-                    }
+        NodeProcess leader = resetShared();
+        NodeProcess follower = shared.others(leader).get(0);
+        try (Wire pusher = new Wire(leader.port())) {
+            for (int job = 0; job < 20; job++) {
+                String list = "jobs" + job;
+                try (Wire worker = new Wire(follower.port())) {
+                    worker.send("BLPOP", list, "0");
+                    awaitWaiting(follower, 1);
+                    worker.end();
+                    assertEquals(1L, pusher.call("RPUSH", list, "job"));
+                    int delivered = worker.rest().contains("job\r") ? 1 : 0;
+                    awaitWaiting(follower, 0);
+                    ClusterProcesses.await(
+                            "the job of " + list,
+                            () -> leader.ask("LLEN", list).equals(1L - delivered) ? list : null);
                 }
             }
         }
@@ -129,18 +161,67 @@ class WaitingIT {
 
     @Test
     void elementsAreNotLostWithAReplyThatIsTooLong() throws Exception {
-        try (ClusterProcesses cluster = new ClusterProcesses(folder, "--memory-budget", "8MB").grow(2)) {
-            NodeProcess leader = cluster.awaitLeader();
-            for (int i = 0; i < 6; i++) {
-                leader.ask("RPUSH", "jobs", "j".repeat(2 << 20));
-            }
-            for (NodeProcess node : cluster.alive()) {
-                Object reply = node.ask("BLMPOP", 0, 1, "jobs", "LEFT", "COUNT", 5);
-                assertTrue(assertInstanceOf(Wire.Failure.class, reply).message().startsWith("NOREPLY"), "" + reply);
-                ClusterProcesses.await(
-                        "all jobs", () -> leader.ask("LLEN", "jobs").equals(6L) ? node : null);
-            }
+        NodeProcess leader = resetShared();
+        for (int i = 0; i < 6; i++) {
+            leader.ask("RPUSH", "jobs", "j".repeat(2 << 20));
         }
+        for (NodeProcess node : shared.alive()) {
+            Object reply = node.ask("BLMPOP", 0, 1, "jobs", "LEFT", "COUNT", 5);
+            assertTrue(assertInstanceOf(Wire.Failure.class, reply).message().startsWith("NOREPLY"), "" + reply);
+            ClusterProcesses.await(
+                    "all jobs", () -> leader.ask("LLEN", "jobs").equals(6L) ? node : null);
+        }
+    }
+
+    @Test
+    void clientsKeepTheirOrderWhenTheLeaderHandsOver() throws Exception {
+        NodeProcess leader = resetShared();
+        List<Wire> line = lineUp(leader, shared.alive());
+        assertEquals("OK", leader.ask("RAFT", "TRANSFER"));
+        assertServedInOrder(line, leader);
+    }
+
+    /** The leader's own client never comes back, and another one arrives during the election. */
+    @Test
+    void clientsKeepTheirOrderWhenTheLeaderIsKilled() throws Exception {
+        NodeProcess leader = resetShared();
+        List<NodeProcess> others = shared.others(leader);
+        List<Wire> line = lineUp(leader, others);
+        pop(leader);
+        awaitWaiting(leader, IN_LINE + 1);
+        leader.kill();
+        line.add(pop(others.get(0)));
+        shared.awaitLeader(others);
+        assertServedInOrder(line, others.get(1));
+    }
+
+    private List<Wire> lineUp(NodeProcess leader, List<NodeProcess> nodes) throws Exception {
+        List<Wire> line = new ArrayList<>();
+        for (int i = 0; i < IN_LINE; i++) {
+            line.add(pop(nodes.get(i % nodes.size())));
+            awaitWaiting(leader, i + 1);
+        }
+        return line;
+    }
+
+    private Wire pop(NodeProcess node) throws IOException {
+        Wire wire = new Wire(node.host(), node.port(), (int) ClusterProcesses.PATIENCE.toMillis());
+        wires.add(wire);
+        wire.send("BLPOP", "jobs", 0);
+        return wire;
+    }
+
+    /** Pushes at once, so the jobs may be there before the clients are back. */
+    private static void assertServedInOrder(List<Wire> line, NodeProcess node) throws Exception {
+        List<String> jobs =
+                IntStream.range(0, line.size()).mapToObj(Integer::toString).toList();
+        node.insist(Stream.concat(Stream.of("RPUSH", "jobs"), jobs.stream()).toArray());
+        List<Object> served = new ArrayList<>();
+        for (Wire wire : line) {
+            Object reply = wire.receive();
+            served.add(reply instanceof List<?> pair ? pair.get(1) : reply);
+        }
+        assertEquals(jobs, served);
     }
 
     private static void awaitWaiting(NodeProcess node, int commands) throws Exception {
