@@ -6,17 +6,29 @@ import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.Programs;
 import dev.huck.harness.RedisServer;
 import dev.huck.harness.Wire;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients and tools ask of a server rather than of its data: the same replies as those of a real redis-server. */
+/** What clients and tools ask of a server rather than of its data, side by side with a real redis-server. */
 @Tag("ci")
 class NodeAgreementIT {
-    /** One command a line; both servers are new. */
+    private static final Path MANUAL = Path.of("..", "docs", "redis.md");
+    private static final String HEADING = "## Commands that are missing";
+
+    /** One command a line; nothing has changed either server before. */
     private static final String COMMANDS =
             """
             READONLY x
@@ -65,24 +77,72 @@ class NodeAgreementIT {
             CLIENT LIST TYPE x
             """;
 
-    @TempDir
-    Path folder;
+    @AutoClose
+    private static RedisServer redis;
+
+    @AutoClose
+    private static ClusterProcesses cluster;
+
+    @AutoClose
+    private Wire there;
+
+    @AutoClose
+    private Wire here;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        Programs.require("redis-server");
+        redis = new RedisServer(folder);
+        cluster = new ClusterProcesses(folder);
+        cluster.grow(1);
+    }
+
+    @BeforeEach
+    void connect() throws Exception {
+        there = new Wire(redis.port());
+        here = new Wire(cluster.awaitLeader().port());
+    }
 
     @Test
     void serverCommandsGetTheRepliesOfRedis() throws Exception {
-        Programs.require("redis-server");
         List<String> theirs = new ArrayList<>();
         List<String> ours = new ArrayList<>();
-        try (RedisServer redis = new RedisServer(folder);
-                ClusterProcesses cluster = new ClusterProcesses(folder).grow(1);
-                Wire there = new Wire(redis.port());
-                Wire here = new Wire(cluster.awaitLeader().port())) {
-            for (String line : COMMANDS.lines().toList()) {
-                Object[] words = line.split(" ");
-                theirs.add(line + " -> " + there.call(words));
-                ours.add(line + " -> " + here.call(words));
-            }
+        for (String line : COMMANDS.lines().toList()) {
+            Object[] words = line.split(" ");
+            theirs.add(line + " -> " + there.call(words));
+            ours.add(line + " -> " + here.call(words));
         }
         assertEquals(String.join("\n", theirs), String.join("\n", ours));
+    }
+
+    /** Each command and subcommand of Redis is either the clone's too, or in the manual's list of what is missing. */
+    @Test
+    void manualListsExactlyTheCommandsThatAreMissing() throws Exception {
+        if (!((String) there.call("INFO", "server")).contains("redis_version:7.0.")) {
+            Programs.skip("redis-server is not version 7.0");
+        }
+        Set<String> missing = commands(there);
+        missing.removeAll(commands(here));
+        assertEquals(listed(), missing);
+    }
+
+    private static Set<String> commands(Wire server) throws IOException {
+        Set<String> names = new TreeSet<>();
+        ((List<?>) server.call("COMMAND", "LIST")).forEach(name -> names.add((String) name));
+        return names;
+    }
+
+    /** The names in the first column of the table, as {@code COMMAND LIST} writes them. */
+    private static Set<String> listed() throws IOException {
+        Set<String> names = new TreeSet<>();
+        Files.readAllLines(MANUAL).stream()
+                .dropWhile(line -> !line.equals(HEADING))
+                .dropWhile(line -> !line.startsWith("|"))
+                .takeWhile(line -> line.startsWith("|"))
+                .map(row -> row.substring(1, row.indexOf('|', 1)))
+                .flatMap(cell -> Pattern.compile("`(.+?)`").matcher(cell).results())
+                .forEach(
+                        name -> names.add(name.group(1).toLowerCase(Locale.ROOT).replace(' ', '|')));
+        return names;
     }
 }

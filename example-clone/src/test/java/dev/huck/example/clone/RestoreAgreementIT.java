@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.example.clone.Payloads.Sample;
+import dev.huck.harness.Programs;
 import dev.huck.harness.RedisServer;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +24,11 @@ class RestoreAgreementIT {
 
     @TempDir
     Path folder;
+
+    @BeforeEach
+    void needsRedis() {
+        Programs.require("redis-server");
+    }
 
     @Test
     void everyValueComesBackFromTheCloneAsItWas() throws Exception {

@@ -2,6 +2,7 @@ package dev.huck.example.clone;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.harness.Programs;
 import dev.huck.harness.RedisServer;
 import dev.huck.raft.api.Command;
 import java.io.InputStream;
@@ -9,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -21,16 +22,13 @@ class ScriptsAgreementIT {
     @TempDir
     private Path folder;
 
+    @AutoClose
     private RedisServer redis;
 
     @BeforeEach
     void start() throws Exception {
+        Programs.require("redis-server");
         redis = new RedisServer(folder);
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        redis.close();
     }
 
     @Test
