@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,18 +32,24 @@ import org.junit.jupiter.api.io.TempDir;
 class CrowdedNodeIT {
     private static final String SMALL_HEAP = "-Xms16m -Xmx64m -XX:+ExitOnOutOfMemoryError -XX:TieredStopAtLevel=1"
             + " -XX:+UseSerialGC -XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr";
-    private static final String NOBODY = "127.0.0.1:1";
     private static final int CROWD = 1_000;
     private static final int HUGE = 900_000;
 
-    private NodeProcess node;
+    @AutoClose
+    private static NodeProcess node;
+
     private Bystander bystander;
 
-    @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
         node = new NodeProcess(folder, Ports.free(), List.of("--join-timeout", "20s")).jvm(SMALL_HEAP);
         node.start();
         ClusterProcesses.await("a leader", () -> "Leader".equals(node.stats().get("state")) ? node : null);
+    }
+
+    @BeforeEach
+    void startBystander() throws Exception {
+        ClusterProcesses.await("no commands of an earlier test", () -> underWay() == 0 ? node : null);
         bystander = new Bystander(node.port());
     }
 
@@ -49,13 +57,12 @@ class CrowdedNodeIT {
     void end() throws Exception {
         try {
             bystander.assertServed();
-            bystander.stop();
-            System.out.println(bystander);
-            assertTrue(node.isAlive(), () -> "the node has ended");
-            assertFalse(node.complained().contains("\tat "), "a fault inside of the node: " + node.complained());
         } finally {
-            node.close();
+            bystander.stop();
         }
+        System.out.println(bystander);
+        assertTrue(node.isAlive(), () -> "the node has ended");
+        assertFalse(node.complained().contains("\tat "), "a fault inside of the node: " + node.complained());
     }
 
     private long underWay() {
@@ -67,12 +74,12 @@ class CrowdedNodeIT {
         String echo = "*2\r\n$4\r\nECHO\r\n$1000000\r\n" + "x".repeat(1_000_000) + "\r\n";
         List<SocketChannel> crowd = new ArrayList<>();
         try (Wire patient = new Wire(node.host(), node.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
-            patient.say("RAFTADDPEER " + NOBODY + "\r\n" + echo + "PING\r\n");
+            patient.say("RAFTADDPEER 127.0.0.1:" + Ports.free() + "\r\n" + echo + "PING\r\n");
             for (int i = 0; i < 12; i++) {
                 SocketChannel client = Flood.deaf(node.port());
                 crowd.add(client);
                 client.write(ByteBuffer.wrap(
-                        ("RAFTADDPEER 127.0.0.1:" + (i + 2) + "\r\n").getBytes(StandardCharsets.US_ASCII)));
+                        ("RAFTADDPEER 127.0.0.1:" + Ports.free() + "\r\n").getBytes(StandardCharsets.US_ASCII)));
             }
             // Each by itself is read no more long before the heap is full; together they use up the budget.
             assertTrue(Flood.isReadNoMore(crowd.get(0), echo), "closed");

@@ -1,6 +1,7 @@
 package dev.huck.system.memory;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.ClusterProcesses;
@@ -8,21 +9,45 @@ import dev.huck.harness.NodeProcess;
 import dev.huck.harness.Wire;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node with little memory is filled until it takes no more: it stays up, serves what it has, and starts again with it. */
+/**
+ * Nodes with little memory are filled until they take no more, or asked for more than fits. They stay up, serve what they have, and
+ * start again with it.
+ */
 @Timeout(120)
 @Tag("ci")
 class FullHeapIT {
     private static final String SMALL = NodeProcess.QUICK_JVM + " -Xmx64m";
     private static final String VALUE = "v".repeat(200_000);
+
+    private static final int SILENT_CLIENTS = 600;
+    private static final int CLIENTS_THAT_NEVER_READ = 100;
+    /** Of each client that never reads: 6 MB of replies, all together ten times the heap. */
+    private static final int UNREAD_REPLIES = 100;
+
+    /** Three nodes, for the tests that store little. */
+    @AutoClose
+    private static ClusterProcesses cluster;
+
+    @BeforeAll
+    static void startCluster(@TempDir Path folder) throws Exception {
+        cluster = ClusterProcesses.steady(folder);
+        cluster.jvm(SMALL);
+        cluster.grow(3);
+    }
 
     /** Writes until that is refused; says how many values are there then. */
     private static int fill(NodeProcess node, int from) throws Exception {
@@ -118,39 +143,80 @@ class FullHeapIT {
     }
 
     @Test
-    void hugeForwardedRepliesAreErrorsAndEndNoNodeOrConnection(@TempDir Path folder) throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.steady(folder)) {
-            cluster.jvm(SMALL);
-            NodeProcess leader = cluster.grow(3).awaitLeader();
-            NodeProcess follower = cluster.others(leader).get(0);
-            assertEquals("OK", follower.insist("SET", "value", VALUE));
-            // From a twentieth of the heap to twice its size, as a reply is copied several times on its way.
-            for (int count : new int[] {15, 50, 75, 150, 600}) {
-                List<Object[]> transaction = new ArrayList<>();
-                transaction.add(new Object[] {"MULTI"});
-                transaction.add(new Object[] {"INCR", "done"});
-                transaction.addAll(Collections.nCopies(count, new Object[] {"GET", "value"}));
-                transaction.add(new Object[] {"EXEC"});
-                try (Wire wire = new Wire("127.0.0.1", follower.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
-                    Object reply = wire.pipeline(transaction).get(count + 2);
-                    assertTrue(
-                            count == 15
-                                    ? reply instanceof List<?> all && all.size() == count + 1
-                                    : reply instanceof Wire.Failure error
-                                            && error.message().startsWith("NOREPLY done, but"),
-                            () -> count + ": " + (reply instanceof Wire.Failure ? reply : "no error"));
+    void hugeForwardedRepliesAreErrorsAndEndNoNodeOrConnection() throws Exception {
+        NodeProcess leader = cluster.awaitLeader();
+        NodeProcess follower = cluster.others(leader).get(0);
+        assertEquals("OK", follower.insist("SET", "value", VALUE));
+        // From a twentieth of the heap to twice its size, as a reply is copied several times on its way.
+        for (int count : new int[] {15, 50, 75, 150, 600}) {
+            List<Object[]> transaction = new ArrayList<>();
+            transaction.add(new Object[] {"MULTI"});
+            transaction.add(new Object[] {"INCR", "done"});
+            transaction.addAll(Collections.nCopies(count, new Object[] {"GET", "value"}));
+            transaction.add(new Object[] {"EXEC"});
+            try (Wire wire = new Wire("127.0.0.1", follower.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
+                Object reply = wire.pipeline(transaction).get(count + 2);
+                assertTrue(
+                        count == 15
+                                ? reply instanceof List<?> all && all.size() == count + 1
+                                : reply instanceof Wire.Failure error
+                                        && error.message().startsWith("NOREPLY done, but"),
+                        () -> count + ": " + (reply instanceof Wire.Failure ? reply : "no error"));
+            }
+        }
+        List<Object> read = new ArrayList<>(List.of("MGET"));
+        read.addAll(Collections.nCopies(50, "value"));
+        try (Wire wire = new Wire("127.0.0.1", follower.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
+            wire.call("RAFT", "READ", "MEDIUM"); // Only the leader answers such a read.
+            String reply = String.valueOf(wire.call(read.toArray()));
+            assertTrue(reply.contains("MB that the leader passes to another node"), reply);
+        }
+        assertEquals("5", follower.ask("GET", "done"));
+        assertEquals(3, cluster.alive().size());
+    }
+
+    /** {@code bin/huck-bench scenarios --only crowd} measures the same with thousands. */
+    @Test
+    @Timeout(600)
+    void othersAreServedBesideClientsThatStopOrNeverRead() throws Exception {
+        List<Socket> crowd = new ArrayList<>();
+        NodeProcess leader = cluster.awaitLeader();
+        int port = leader.port();
+        try {
+            try (Wire client = new Wire(port)) {
+                assertEquals("OK", client.call("SET", "long", "x".repeat(64 << 10)));
+                for (int i = 0; i < SILENT_CLIENTS; i++) {
+                    crowd.add(say(port, i % 2 == 0 ? "" : "*2\r\n$3\r\nGET\r\n$1000\r\nabc"));
+                }
+                for (int i = 0; i < CLIENTS_THAT_NEVER_READ; i++) {
+                    crowd.add(say(port, "GET long\r\n".repeat(UNREAD_REPLIES)));
+                }
+                for (int i = 0; i < 500; i++) {
+                    assertEquals("OK", client.call("SET", "own", "" + i));
+                    assertEquals("" + i, client.call("GET", "own"));
                 }
             }
-            List<Object> read = new ArrayList<>(List.of("MGET"));
-            read.addAll(Collections.nCopies(50, "value"));
-            try (Wire wire = new Wire("127.0.0.1", follower.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
-                wire.call("RAFT", "READ", "MEDIUM"); // Only the leader answers such a read.
-                String reply = String.valueOf(wire.call(read.toArray()));
-                assertTrue(reply.contains("MB that the leader passes to another node"), reply);
+            cluster.awaitCaughtUp();
+            for (NodeProcess node : cluster.nodes()) {
+                assertTrue(node.isAlive());
+                assertFalse(node.complained().matches("(?s).*(Exception|Error).*"), node.complained());
             }
-            assertEquals("5", follower.ask("GET", "done"));
-            assertEquals(3, cluster.alive().size());
+        } finally {
+            for (Socket each : crowd) {
+                each.close();
+            }
         }
+        ClusterProcesses.await(
+                "the end of all connections", () -> "1".equals(leader.info("clients").get("connected_clients")) ? leader : null);
+    }
+
+    private static Socket say(int port, String text) throws IOException {
+        Socket socket = new Socket();
+        // What the node has sent must not end in this side's buffers.
+        socket.setReceiveBufferSize(4 << 10);
+        socket.connect(new InetSocketAddress("127.0.0.1", port));
+        socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
+        return socket;
     }
 
     private static void repeatUntilRefused(Wire wire, Object[]... commands) throws Exception {
