@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Huck's own client with nodes in processes of their own. */
+@Tag("ci")
 class HuckClientIT {
     @TempDir
     static Path folder;

@@ -9,6 +9,7 @@ import dev.huck.harness.Wire;
 import dev.huck.raft.api.Result;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The session in Haret's README, typed to a node that does not lead. Replies are as there, except that Haret prints the session's
  * numbers beside the version, and the result of CREATE has none. The namespace that is created there as test-ns is the cluster here, named default.
  */
+@Tag("ci")
 class HaretReadmeIT {
     @TempDir
     Path folder;

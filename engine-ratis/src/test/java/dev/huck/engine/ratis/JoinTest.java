@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that ask to join, or that an operator adds. */
+@Tag("long")
 class JoinTest {
     @TempDir
     Path folder;

@@ -220,9 +220,7 @@ class RedeliveryIT {
             leader.ask("RPUSH", "jobs", i);
             shared.nodes().get(i % 3).ask("BLPOP", "jobs", 0);
         }
-        await(
-                "all receipts",
-                () -> leader.info("stats").get("unconfirmed_pops").equals("0") ? true : null);
+        await("all receipts", () -> leader.info("stats").get("unconfirmed_pops").equals("0") ? true : null);
         assertEquals(0L, leader.ask("LLEN", "jobs"));
     }
 }

@@ -65,9 +65,7 @@ class TransactionsIT {
             }
             Object reply = client.call("EXEC");
             assertTrue(
-                    reply instanceof Wire.Failure failure
-                            && failure.message().startsWith("UNKNOWN"),
-                    "" + reply);
+                    reply instanceof Wire.Failure failure && failure.message().startsWith("UNKNOWN"), "" + reply);
         } finally {
             for (NodeProcess other : others) {
                 other.resume();

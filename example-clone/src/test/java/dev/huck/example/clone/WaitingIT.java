@@ -152,8 +152,7 @@ class WaitingIT {
                     int delivered = worker.rest().contains("job\r") ? 1 : 0;
                     awaitWaiting(follower, 0);
                     ClusterProcesses.await(
-                            "the job of " + list,
-                            () -> leader.ask("LLEN", list).equals(1L - delivered) ? list : null);
+                            "the job of " + list, () -> leader.ask("LLEN", list).equals(1L - delivered) ? list : null);
                 }
             }
         }
@@ -168,8 +167,7 @@ class WaitingIT {
         for (NodeProcess node : shared.alive()) {
             Object reply = node.ask("BLMPOP", 0, 1, "jobs", "LEFT", "COUNT", 5);
             assertTrue(assertInstanceOf(Wire.Failure.class, reply).message().startsWith("NOREPLY"), "" + reply);
-            ClusterProcesses.await(
-                    "all jobs", () -> leader.ask("LLEN", "jobs").equals(6L) ? node : null);
+            ClusterProcesses.await("all jobs", () -> leader.ask("LLEN", "jobs").equals(6L) ? node : null);
         }
     }
 

@@ -126,7 +126,8 @@ class LauncherTest {
     @ValueSource(strings = {"example-clone", "coordination", "example-ticket", "example-timeseries", "huck-log"})
     void firstStartBuildsNoModuleThatOnlyTestsNeed(String program) throws IOException {
         Pattern dependency = Pattern.compile(
-                "\n      <groupId>dev.huck</groupId>\\s*<artifactId>(.*?)</artifactId>(.*?)</dependency>", Pattern.DOTALL);
+                "\n      <groupId>dev.huck</groupId>\\s*<artifactId>(.*?)</artifactId>(.*?)</dependency>",
+                Pattern.DOTALL);
         List<String> modules = new ArrayList<>(List.of(program));
         for (int i = 0; i < modules.size(); i++) {
             Path pom = Home.resolve(modules.get(i)).resolve("pom.xml");

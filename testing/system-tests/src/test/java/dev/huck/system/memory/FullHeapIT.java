@@ -207,7 +207,8 @@ class FullHeapIT {
             }
         }
         ClusterProcesses.await(
-                "the end of all connections", () -> "1".equals(leader.info("clients").get("connected_clients")) ? leader : null);
+                "the end of all connections",
+                () -> "1".equals(leader.info("clients").get("connected_clients")) ? leader : null);
     }
 
     private static Socket say(int port, String text) throws IOException {
