@@ -35,7 +35,6 @@
     <module>raft-json</module>
     <module>huck-client</module>
     <module>testing/harness</module>
-    <module>released</module>
     <module>example-clone</module>
     <module>testing/system-tests</module>
     <module>example-ticket</module>
@@ -94,6 +93,7 @@
     <gson.version>2.15.0</gson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.22.3</jackson.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <jedis.version>8.0.2</jedis.version>
     <jmdns.version>3.6.5</jmdns.version>
     <jmh.version>1.37</jmh.version>
@@ -130,7 +130,6 @@
     <palantir-java-format.version>2.74.0</palantir-java-format.version>
 
     <!-- Plugins. Those that run on the BOM too are in huck-bom/pom.xml. -->
-    <japicmp.version>0.27.0</japicmp.version>
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
     <license-maven-plugin.version>2.7.1</license-maven-plugin.version>
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
@@ -769,6 +768,7 @@
       </activation>
       <modules>
         <module>client-matrix</module>
+        <module>released</module>
         <module>testing/skipped-tests</module>
       </modules>
     </profile>
@@ -831,7 +831,6 @@
       <properties>
         <spotless.check.skip>true</spotless.check.skip>
         <enforcer.skip>true</enforcer.skip>
-        <japicmp.skip>true</japicmp.skip>
         <assembly.skipAssembly>true</assembly.skipAssembly>
         <huck.recompile.phase>none</huck.recompile.phase>
       </properties>

@@ -104,20 +104,6 @@
           <artifactId>huck-harness</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- Built before, for tests that run nodes of the release. -->
-        <dependency>
-          <groupId>dev.huck</groupId>
-          <artifactId>released</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
         <dependency>
           <groupId>com.tngtech.archunit</groupId>
           <artifactId>archunit</artifactId>

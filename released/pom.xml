@@ -11,96 +11,252 @@
   </parent>
 
   <artifactId>released</artifactId>
-  <packaging>pom</packaging>
 
-  <name>Huck as released</name>
-  <description>What the released jars in this folder need to run, in the versions of then. Not published.</description>
+  <name>Huck compatibility tests</name>
+  <description>Checks this build against each release that is kept in this folder. Not published.</description>
 
   <properties>
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.source.skip>true</maven.source.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-
-    <!-- These stay, whatever the parent moves to. -->
-    <lmdbjava.version>0.9.3</lmdbjava.version>
-    <lmdbjava.native.version>0.9.33-5</lmdbjava.native.version>
-    <logback.version>1.6.6</logback.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <picocli.version>4.7.7</picocli.version>
-    <slf4j.version>2.0.20</slf4j.version>
+    <maven.install.skip>true</maven.install.skip>
   </properties>
 
   <dependencies>
     <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
+      <groupId>dev.huck</groupId>
+      <artifactId>huck-harness</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
+      <version>${japicmp.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- For its XML reports. -->
+        <exclusion>
+          <groupId>org.glassfish.jaxb</groupId>
+          <artifactId>jaxb-runtime</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+
+    <!-- Modules that export a package: ApiIT finds them on its class path. -->
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>raft-api</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.lmdbjava</groupId>
-      <artifactId>lmdbjava</artifactId>
+      <groupId>dev.huck</groupId>
+      <artifactId>raft-testkit</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport</artifactId>
+      <groupId>dev.huck</groupId>
+      <artifactId>raft-json</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-classes-epoll</artifactId>
+      <groupId>dev.huck</groupId>
+      <artifactId>huck-client</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-x86_64</classifier>
+      <groupId>dev.huck</groupId>
+      <artifactId>huck-metrics</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-transport-native-epoll</artifactId>
-      <classifier>linux-aarch_64</classifier>
+      <groupId>dev.huck</groupId>
+      <artifactId>huck-server</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>service-http</artifactId>
+      <scope>test</scope>
+    </dependency>
+
+    <!-- Built first, as the tests start their launchers. -->
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>example-clone</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>example-ticket</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>example-timeseries</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>coordination</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>engine-ratis</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>huck-log</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>bench</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>bench-parts</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.huck</groupId>
+      <artifactId>system-tests</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
   </dependencies>
 
   <build>
     <plugins>
+      <!-- target/lib: every jar that a libraries.txt names. These versions stay, whatever the parent moves to. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>dependencies</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-            </configuration>
-          </execution>
-          <!-- Which can't be on a module path, but is wanted here on the class path. -->
-          <execution>
-            <id>natives</id>
-            <phase>package</phase>
+            <id>released-libraries</id>
+            <phase>pre-integration-test</phase>
             <goals>
               <goal>copy</goal>
             </goals>
             <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>org.lmdbjava</groupId>
-                  <artifactId>native</artifactId>
-                  <version>${lmdbjava.native.version}</version>
-                </artifactItem>
-              </artifactItems>
+              <skip>${maven.test.skip}</skip>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
+              <artifactItems>
+                <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>9.7.1</version></artifactItem>
+                <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm-analysis</artifactId><version>9.7.1</version></artifactItem>
+                <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm-commons</artifactId><version>9.7.1</version></artifactItem>
+                <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm-tree</artifactId><version>9.7.1</version></artifactItem>
+                <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm-util</artifactId><version>9.7.1</version></artifactItem>
+                <artifactItem><groupId>com.badlogicgames.gdx</groupId><artifactId>gdx-jnigen-loader</artifactId><version>2.5.2</version></artifactItem>
+                <artifactItem><groupId>com.github.jnr</groupId><artifactId>jffi</artifactId><version>1.3.14</version><classifier>native</classifier></artifactItem>
+                <artifactItem><groupId>com.github.jnr</groupId><artifactId>jffi</artifactId><version>1.3.14</version></artifactItem>
+                <artifactItem><groupId>com.github.jnr</groupId><artifactId>jnr-a64asm</artifactId><version>1.0.0</version></artifactItem>
+                <artifactItem><groupId>com.github.jnr</groupId><artifactId>jnr-constants</artifactId><version>0.10.4</version></artifactItem>
+                <artifactItem><groupId>com.github.jnr</groupId><artifactId>jnr-ffi</artifactId><version>2.2.18</version></artifactItem>
+                <artifactItem><groupId>com.github.jnr</groupId><artifactId>jnr-x86asm</artifactId><version>1.0.2</version></artifactItem>
+                <artifactItem><groupId>org.lmdbjava</groupId><artifactId>lmdbjava</artifactId><version>0.9.3</version></artifactItem>
+                <artifactItem><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>1.6.6</version></artifactItem>
+                <artifactItem><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId><version>1.6.6</version></artifactItem>
+                <artifactItem><groupId>party.iroiro.luajava</groupId><artifactId>lua51</artifactId><version>4.0.2</version></artifactItem>
+                <artifactItem><groupId>party.iroiro.luajava</groupId><artifactId>lua51-platform</artifactId><version>4.0.2</version><classifier>natives-desktop</classifier></artifactItem>
+                <artifactItem><groupId>party.iroiro.luajava</groupId><artifactId>luajava</artifactId><version>4.0.2</version></artifactItem>
+                <artifactItem><groupId>org.lmdbjava</groupId><artifactId>native</artifactId><version>0.9.33-5</version></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId><version>4.2.18.Final</version></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-base</artifactId><version>4.2.18.Final</version></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-compression</artifactId><version>4.2.18.Final</version></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-http</artifactId><version>4.2.18.Final</version></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-common</artifactId><version>4.2.18.Final</version></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-handler</artifactId><version>4.2.18.Final</version></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-resolver</artifactId><version>4.2.18.Final</version></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport</artifactId><version>4.2.18.Final</version></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId><version>4.2.18.Final</version></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>4.2.18.Final</version><classifier>linux-aarch_64</classifier></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>4.2.18.Final</version><classifier>linux-x86_64</classifier></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-unix-common</artifactId><version>4.2.18.Final</version></artifactItem>
+                <artifactItem><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>4.7.7</version></artifactItem>
+                <artifactItem><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></artifactItem>
+              </artifactItems>
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <skipIfEmpty>true</skipIfEmpty>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

@@ -86,7 +86,6 @@
       <groupId>dev.huck</groupId>
       <artifactId>released</artifactId>
       <version>${project.version}</version>
-      <type>pom</type>
       <scope>test</scope>
       <exclusions>
         <exclusion>

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,12 +17,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Scripts and units that start the released {@code bin/clone} start this one. */
+/** Scripts and units that start a released {@code bin/clone} start this one. */
 class ReleasedOptionsTest {
-    /** A line of the help: a letter if there is one, the name, and what stands for the value. */
     private static final HuckServer SERVER = HuckServer.of("test", IdleMachine::new);
 
-    private static final Pattern OPTION = Pattern.compile("^ +(?:-(\\w), |  )?--([a-z-]+)(\\[?=\\S+)?(?: .*)?");
+    /** A line of the help: a letter if there is one, the name, and what stands for the value. */
+    private static final Pattern OPTION = Pattern.compile("^  (?:-(\\w), |    )--([a-z-]+)(\\[?=\\S+)?(?: .*)?");
 
     private record Option(String letter, String name, boolean hasValue) {
         String variable() {
@@ -31,15 +32,30 @@ class ReleasedOptionsTest {
 
     private static List<Option> released() throws IOException {
         List<Option> options = new ArrayList<>();
-        for (String line : Files.readAllLines(Path.of("..", "released", "clone.help"))) {
+        for (String line : releasedHelp()) {
             Matcher option = OPTION.matcher(line);
-            if (option.matches() && !List.of("help", "version").contains(option.group(2))) {
+            // The others are no settings, but actions such as --help.
+            if (option.matches() && option.group(3) != null) {
                 options.add(new Option(
                         option.group(1), option.group(2), option.group(3).startsWith("=")));
             }
         }
         assertTrue(options.size() >= 39, "the help is not understood: " + options);
         return options;
+    }
+
+    /** The lines of every release. */
+    private static List<String> releasedHelp() throws IOException {
+        List<String> lines = new ArrayList<>();
+        try (DirectoryStream<Path> releases = Files.newDirectoryStream(Path.of("..", "released"))) {
+            for (Path release : releases) {
+                Path help = release.resolve("help/clone.txt");
+                if (Files.exists(help)) {
+                    lines.addAll(Files.readAllLines(help));
+                }
+            }
+        }
+        return lines;
     }
 
     private static List<Given> given(Arguments arguments) {

@@ -1,4 +1,4 @@
-package dev.huck.example.clone;
+package dev.huck.system.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes are restarted one by one, with another version of the protocol or at another address, while others write. */
 @Tag("long")
-class RollingUpgradeIT {
+class ReconfigurationIT {
     private static final Object NEWEST = 3L;
 
     @TempDir
@@ -41,17 +41,10 @@ class RollingUpgradeIT {
         return addresses;
     }
 
-    static void awaitConfig(ClusterProcesses cluster, String name, Object wanted) throws Exception {
-        ClusterProcesses.await(name + " " + wanted, () -> {
-            NodeProcess leader = cluster.awaitLeader();
-            return wanted.equals(config(leader, name)) ? leader : null;
-        });
-    }
-
     @Test
     void threeNodesChangeToTheNewProtocolOneByOneUnderWrites() throws Exception {
         try (ClusterProcesses cluster = new ClusterProcesses(folder, "--protocol-max", "1").grow(3)) {
-            awaitConfig(cluster, "protocol", 1L);
+            cluster.awaitConfig("protocol", 1L);
             try (Writer writer = new Writer("live:", cluster::nodes)) {
                 writer.awaitAcknowledgedSince(System.nanoTime());
                 for (NodeProcess node : List.copyOf(cluster.nodes())) {
@@ -61,7 +54,7 @@ class RollingUpgradeIT {
                     cluster.awaitCaughtUp();
                     writer.awaitAcknowledgedSince(System.nanoTime());
                 }
-                awaitConfig(cluster, "protocol", NEWEST);
+                cluster.awaitConfig("protocol", NEWEST);
                 // And it is really used: only the new version says how far each machine is.
                 ClusterProcesses.await("every member's applied index", () -> {
                     List<?> members = (List<?>) config(cluster.awaitLeader(), "members");
@@ -77,41 +70,6 @@ class RollingUpgradeIT {
                 Checks.holds(cluster.awaitLeader(), writer);
             }
         }
-    }
-
-    @Test
-    void nodesOfTheReleaseAreReplacedOneByOneUnderWritesAndOneGoesBack() throws Exception {
-        List<String> release = Release.node();
-        try (ClusterProcesses cluster = new ClusterProcesses(folder)) {
-            NodeProcess first = cluster.prepare(List.of()).program(release).start();
-            for (int i = 1; i < 3; i++) {
-                cluster.prepare(List.of("-j", first.address())).program(release).start();
-            }
-            cluster.awaitVoters(3);
-            try (Writer writer = new Writer("live:", cluster::nodes)) {
-                writer.awaitAcknowledgedSince(System.nanoTime());
-                for (NodeProcess node : cluster.nodes()) {
-                    restart(cluster, node.thisBuild().with("--protocol-max", Release.PROTOCOL), writer);
-                }
-                restart(cluster, first.program(release), writer);
-                restart(cluster, first.thisBuild().without("--protocol-max"), writer);
-                writer.stop();
-                Checks.holds(cluster.awaitLeader(), writer);
-            }
-        }
-    }
-
-    /** As the manual says it; then the node leads the others, whatever they are, while writes go on. */
-    private static void restart(ClusterProcesses cluster, NodeProcess node, Writer writer) throws Exception {
-        assertEquals(0, node.terminate(), node.complained());
-        writer.awaitAcknowledgedSince(System.nanoTime());
-        node.start();
-        cluster.awaitCaughtUp();
-        ClusterProcesses.await(node.address() + " to lead", () -> {
-            NodeProcess leader = cluster.awaitLeader();
-            return leader == node || "OK".equals(leader.ask("RAFT", "TRANSFER", node.address())) ? node : null;
-        });
-        writer.awaitAcknowledgedSince(System.nanoTime());
     }
 
     @Test

@@ -1,4 +1,4 @@
-package dev.huck.example.clone;
+package dev.huck.released;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -13,53 +13,22 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the release wrote, and what was written against it, works with this build. */
-class ReleaseIT {
+/** The directories of the first release open with their strings, their session and their members. */
+@Tag("ci")
+class FirstReleaseIT {
     @TempDir
     Path folder;
 
-    @Test
-    void everyReleasedCommandTakesAsManyArgumentsAsItDid() throws Exception {
-        try (NodeProcess node = new NodeProcess(folder, Ports.free(), List.of("--backend", "memory")).start()) {
-            Map<String, Long> arities = new TreeMap<>();
-            for (Object command : (List<?>) node.ask("COMMAND")) {
-                List<?> told = (List<?>) command;
-                arities.put((String) told.get(0), (Long) told.get(1));
-            }
-            for (String line : Release.lines("commands")) {
-                String name = line.split(" ")[0];
-                long before = Long.parseLong(line.split(" ")[1]);
-                Long now = arities.get(name);
-                // Negative: at least so many.
-                assertTrue(
-                        now != null && (now == before || (now < 0 && -now <= Math.abs(before))),
-                        () -> name + " took " + before + " and takes " + now);
-            }
-        }
-    }
-
-    @Test
-    void programAndPartsOfTheReleaseRunOnThisBuildsEngine() throws Exception {
-        try (NodeProcess node = new NodeProcess(folder, Ports.free(), List.of()).program(Release.nodeOnThisEngine())) {
-            node.start();
-            lead(node);
-            assertEquals("OK", node.ask("SET", "greeting", "hello"));
-            assertEquals("hello", node.ask("GET", "greeting"));
-            assertEquals(0, node.terminate(), node.complained());
-        }
-    }
-
-    /** Each with everything in it: {@code released/make} says how it came there. */
     @ParameterizedTest
     @ValueSource(strings = {"lmdb", "chronicle"})
-    void directoryOfTheReleaseOpensWhole(String store) throws Exception {
+    void directoryOpensWhole(String store) throws Exception {
         try (NodeProcess node = new NodeProcess(folder, Ports.free(), List.of())) {
-            Release.unpack(store, node.data());
+            Release.first().unpack("clone-" + store, node.data());
             assertEquals("entries=214 first=2 last=215 term=3 corrupt=0\n", look("verify", node.data(), "entries="));
             String info = look("info", node.data(), "member         b").replaceAll(" +", " ");
             assertTrue(info.contains("\nnode a at 127.0.0.1:7591\n"), info);

@@ -1,4 +1,4 @@
-package dev.huck.example.clone;
+package dev.huck.released;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands that the release lacks, in clusters in which some nodes are of the release. */
+/** Commands that the first release lacks, in a cluster in which some nodes still run that release. */
 @Tag("long")
 class NewCommandsIT {
     private static final String OLDER =
@@ -26,7 +26,7 @@ class NewCommandsIT {
 
     @Test
     void takeEffectOnceAllNodesKnowThem() throws Exception {
-        List<String> release = Release.node();
+        List<String> release = Release.first().cloneCommand();
         try (ClusterProcesses cluster = new ClusterProcesses(folder)) {
             // The first node sets the timeouts of all. With these, the updated one leads for as long as it is meant to.
             NodeProcess first = cluster.prepare(ClusterProcesses.LONG_TIMEOUTS)

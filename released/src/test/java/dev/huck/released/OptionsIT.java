@@ -1,0 +1,107 @@
+package dev.huck.released;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.harness.Home;
+import dev.huck.harness.Tool;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Scripts that call a released program can call the current one: {@code --help} is compared with the released text. */
+class OptionsIT {
+    private static final String PEERS = "huck-bench_peers";
+
+    /** An option in picocli's list, or in a shell script's list of examples. */
+    private static final Pattern OPTION =
+            Pattern.compile("(?m)^(?: {6}| {2}(-\\w), | {2}bin/\\S+ )(--(?:\\[no-])?[\\w-]+)(\\[=|=)?");
+
+    private static final Pattern SYNOPSIS = Pattern.compile("(?m)^Usage: (.*(?:\\n {7,}.*)*)");
+    private static final Pattern INNERMOST_BRACKETS = Pattern.compile("\\[[^\\[\\]]*](\\.\\.\\.)?");
+
+    @TempDir
+    Path folder;
+
+    /** The names of the help files: a program and its subcommand, joined by an underscore. */
+    static Stream<String> programs() {
+        return Release.all().stream()
+                .flatMap(release -> release.files("help").stream())
+                .map(Release::baseName)
+                .filter(name -> !name.equals(PEERS))
+                .distinct();
+    }
+
+    @ParameterizedTest
+    @MethodSource("programs")
+    void programTakesItsOptionsAndRequiresNoMore(String program) throws Exception {
+        String current = currentHelp(program);
+        for (Release release : Release.all()) {
+            if (release.has("help/" + program + ".txt")) {
+                String released = String.join("\n", release.lines("help/" + program + ".txt"));
+                Set<String> missing = options(released);
+                assertFalse(missing.isEmpty(), "no option was found in the help of " + release);
+                missing.removeAll(options(current));
+                assertEquals(Set.of(), missing, "options of " + release + " are gone or have changed");
+                assertTrue(
+                        required(released).containsAll(required(current)),
+                        release + " required " + required(released) + ", and now it is " + required(current));
+            }
+        }
+    }
+
+    /** Needs a build with {@code -Ppeers}. */
+    @Test
+    @Tag("long")
+    void benchmarkOfPeersTakesItsOptions() throws Exception {
+        programTakesItsOptionsAndRequiresNoMore(PEERS);
+    }
+
+    private String currentHelp(String program) throws Exception {
+        List<Object> words = new ArrayList<>(List.of(program.split("_")));
+        words.set(0, Home.bin((String) words.get(0)));
+        words.add("--help");
+        Map<String, String> variables = Map.of();
+        if (program.startsWith("huck-server_")) {
+            Path jars = Files.createDirectory(folder.resolve("jars"));
+            Files.copy(Release.newest().folder().resolve("jars/example-timeseries.jar"), jars.resolve("machine.jar"));
+            variables = Map.of("HUCK_JARS", jars.toString());
+        }
+        return new Tool(folder, variables, words.toArray()).ends(0, "--");
+    }
+
+    /** Each option with the sign of its value, and each letter with the option for which it stands. */
+    private static Set<String> options(String help) {
+        Set<String> options = new TreeSet<>();
+        for (Matcher option = OPTION.matcher(help); option.find(); ) {
+            options.add(option.group(2) + (option.group(3) == null ? "" : option.group(3)));
+            if (option.group(1) != null) {
+                options.add(option.group(1) + " for " + option.group(2));
+            }
+        }
+        return options;
+    }
+
+    /** The words of the synopsis that are not in brackets. */
+    private static List<String> required(String help) {
+        Matcher synopsis = SYNOPSIS.matcher(help);
+        String words = synopsis.find() ? synopsis.group(1) : "";
+        while (INNERMOST_BRACKETS.matcher(words).find()) {
+            words = INNERMOST_BRACKETS.matcher(words).replaceAll("");
+        }
+        return List.of(words.strip().split("\\s+"));
+    }
+}

@@ -1,0 +1,75 @@
+package dev.huck.released;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.huck.harness.Await;
+import dev.huck.harness.Checks;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.Writer;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Released nodes are upgraded one by one under writes, and one is downgraded again. No acknowledged write is lost. */
+class RollingUpgradeIT {
+    @TempDir
+    Path folder;
+
+    static List<Release> olderReleases() {
+        return Release.all().subList(0, Release.all().size() - 1);
+    }
+
+    @Test
+    @Tag("ci")
+    void fromTheNewestRelease() throws Exception {
+        upgradeFrom(Release.newest());
+    }
+
+    @ParameterizedTest
+    @MethodSource("olderReleases")
+    @Tag("long")
+    void fromOlderReleases(Release release) throws Exception {
+        upgradeFrom(release);
+    }
+
+    private void upgradeFrom(Release release) throws Exception {
+        List<String> released = release.cloneCommand();
+        try (ClusterProcesses cluster = new ClusterProcesses(folder)) {
+            NodeProcess first = cluster.prepare(List.of()).program(released).start();
+            for (int i = 1; i < 3; i++) {
+                cluster.prepare(List.of("-j", first.address()))
+                        .program(released)
+                        .start();
+            }
+            cluster.awaitVoters(3);
+            try (Writer writer = new Writer("live:", cluster::nodes)) {
+                writer.awaitAcknowledgedSince(System.nanoTime());
+                for (NodeProcess node : cluster.nodes()) {
+                    restart(cluster, node.thisBuild().with("--protocol-max", release.property("protocol")), writer);
+                }
+                restart(cluster, first.program(released), writer);
+                restart(cluster, first.thisBuild().without("--protocol-max"), writer);
+                writer.stop();
+                Checks.holds(cluster.awaitLeader(), writer);
+            }
+        }
+    }
+
+    /** Restarts the node and makes it the leader, so that each version leads followers of the other while writes go on. */
+    private static void restart(ClusterProcesses cluster, NodeProcess node, Writer writer) throws Exception {
+        assertEquals(0, node.terminate(), node.complained());
+        writer.awaitAcknowledgedSince(System.nanoTime());
+        node.start();
+        cluster.awaitCaughtUp();
+        Await.until(node.address() + " to lead", () -> {
+            NodeProcess leader = cluster.awaitLeader();
+            return leader == node || "OK".equals(leader.ask("RAFT", "TRANSFER", node.address()));
+        });
+        writer.awaitAcknowledgedSince(System.nanoTime());
+    }
+}
