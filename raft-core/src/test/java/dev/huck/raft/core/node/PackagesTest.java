@@ -71,8 +71,10 @@ class PackagesTest {
     private static Map<String, List<Path>> packages() throws IOException {
         Map<String, List<Path>> packages = new TreeMap<>();
         List<Path> modules = new ArrayList<>(List.of(Path.of("../docs/guide/samples")));
-        try (Stream<Path> folders = Files.list(Path.of(".."))) {
-            folders.forEach(modules::add);
+        for (String parent : List.of("..", "../testing")) {
+            try (Stream<Path> folders = Files.list(Path.of(parent))) {
+                folders.forEach(modules::add);
+            }
         }
         for (Path module : modules) {
             Path sources = module.resolve("src/main/java");

@@ -47,7 +47,9 @@ class NamedTestsTest {
 
     private static List<Path> sources() throws IOException {
         List<Path> sources = new ArrayList<>();
-        try (Stream<Path> modules = Stream.concat(Files.list(PROJECT), Files.list(PROJECT.resolve("testing")))) {
+        try (Stream<Path> top = Files.list(PROJECT);
+                Stream<Path> testing = Files.list(PROJECT.resolve("testing"))) {
+            Stream<Path> modules = Stream.concat(top, testing);
             for (Path module : modules.map(path -> path.resolve("src")).toList()) {
                 if (Files.isDirectory(module)) {
                     try (Stream<Path> files = Files.walk(module)) {
