@@ -34,8 +34,8 @@ class ReleasedOptionsTest {
         List<Option> options = new ArrayList<>();
         for (String line : releasedHelp()) {
             Matcher option = OPTION.matcher(line);
-            // The others are no settings, but actions such as --help.
-            if (option.matches() && option.group(3) != null) {
+            // The others are no settings, but actions such as --help, and --config, which names a file of settings.
+            if (option.matches() && option.group(3) != null && !option.group(2).equals("config")) {
                 options.add(new Option(
                         option.group(1), option.group(2), option.group(3).startsWith("=")));
             }

@@ -139,6 +139,7 @@ class RatisNodeTest {
     }
 
     @Test
+    @Tag("ci")
     void backupOfEitherEngineBeginsAClusterOfTheOther() throws Exception {
         Path first = backup(options("raft", "huck").build());
         Options restored = options("ratis", "ratis").restore(first).build();

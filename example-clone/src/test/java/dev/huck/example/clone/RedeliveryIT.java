@@ -183,8 +183,8 @@ class RedeliveryIT {
             assertEquals(1L, node.ask("RPUSH", "jobs", UnsentReplyIT.JOB));
             UnsentReplyIT.killDuringPop(node);
 
-            node.with("--protocol-max", Release.PROTOCOL).start();
-            cluster.awaitConfig("protocol", Long.parseLong(Release.PROTOCOL));
+            node.with("--protocol-max", "2").start();
+            cluster.awaitConfig("protocol", 2L);
             UnsentReplyIT.redeliverAfter(node, 1000);
             Checks.compact(node);
             assertEquals(0L, node.insist("LLEN", "jobs"));

@@ -6,8 +6,10 @@ import dev.huck.raft.testkit.log.LogStoreFaults;
 import dev.huck.raft.testkit.log.WatchedStores;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 
 /** Holds the store to the contract. */
+@Tag("ci")
 class ChronicleLogStoreContractTest extends LogStoreContract {
     @Override
     protected LogStoreProvider provider() {

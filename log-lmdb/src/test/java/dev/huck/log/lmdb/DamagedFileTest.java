@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dhuck.lmdb.damages=5000} does it more often, {@code -Dhuck.lmdb.seed=17} begins elsewhere.
  */
+@Tag("ci")
 class DamagedFileTest {
     private static final List<Damage> KINDS = List.of(Damage.values());
     private static final int TIMES = Integer.getInteger("huck.lmdb.damages", 200);

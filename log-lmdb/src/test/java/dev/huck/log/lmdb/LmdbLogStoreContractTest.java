@@ -13,9 +13,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Holds the store to the contract. */
+@Tag("ci")
 class LmdbLogStoreContractTest extends LogStoreContract {
     @TempDir
     private static Path temporaryOfKilledProcesses;

@@ -14,6 +14,8 @@ public final class RecordedReply implements Reply {
     private final List<String> spelled = new ArrayList<>();
     private final List<String> spelled3 = new ArrayList<>();
 
+    public RecordedReply() {}
+
     /** Its parts as the older protocol has them: kind, then text, number or size; or null. One byte is one character. */
     public List<String> spelled() {
         return spelled;

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.huck.raft.api.spi.LogStoreProvider;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import dev.huck.raft.testkit.log.LogStoreContract;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("ci")
 class JournalStoreTest extends LogStoreContract {
     @Override
     protected LogStoreProvider provider() {

@@ -10,9 +10,11 @@ import dev.huck.raft.testkit.cluster.TestCluster;
 import dev.huck.raft.testkit.storm.Storm;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("ci")
 class RoomsTest {
     @RegisterExtension
     final TestCluster cluster = TestCluster.of(3, Rooms::new);
