@@ -308,8 +308,8 @@ make_class_archive() (
     sleep 0.05
     port=$(sed -n 's/^listening on .*://p' "$folder/out")
     if [[ -n $port ]] && exec 8<>"/dev/tcp/127.0.0.1/$port"; then
-      # The first command may be unknown to this server; every one answers the second, which waits for a leader.
-      printf 'SET a b\r\nBARRIER\r\n' >&8
+      # The first command may be unknown to this server; every server has the second, and no machine can replace it.
+      printf 'SET a b\r\nRAFT READY\r\n' >&8
       read -r -t 5 reply <&8
       read -r -t 5 reply <&8
       exec 8>&-

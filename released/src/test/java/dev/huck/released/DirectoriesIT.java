@@ -114,11 +114,16 @@ class DirectoriesIT {
             for (int i = 0; i < lines.size(); i += 2) {
                 Object[] command = lines.get(i).substring("> ".length()).split(" ");
                 assertEquals(
-                        JSON.readTree(lines.get(i + 1)).toString(),
-                        JSON.writeValueAsString(node.ask(command)),
+                        withoutTimeLeft(JSON.readTree(lines.get(i + 1)).toString()),
+                        withoutTimeLeft(JSON.writeValueAsString(node.ask(command))),
                         name + " " + lines.get(i));
             }
             assertEquals(0, node.terminate(), node.complained());
         }
+    }
+
+    /** The seconds that a session of the coordinator has left count down while the test runs. */
+    private static String withoutTimeLeft(String reply) {
+        return reply.replaceAll("\"left\",\\d+", "\"left\"");
     }
 }
