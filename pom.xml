@@ -78,7 +78,7 @@
     <huck.app.groups />
     <huck.recompile.phase>none</huck.recompile.phase>
     <!-- How many unit tests, and how many integration tests, of a module run at once. -->
-    <test.forks>2</test.forks>
+    <test.forks>1</test.forks>
     <it.forks>2</it.forks>
     <huck.javadoc.packages>exported</huck.javadoc.packages>
     <huck.javadoc.types>protected</huck.javadoc.types>

@@ -16,6 +16,7 @@
   <description>A Redis that survives the loss of a minority of its machines.</description>
 
   <properties>
+    <test.forks>2</test.forks>
     <huck.app.phase>package</huck.app.phase>
     <!-- Nothing is exported: its pages are for those who work on it. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>

@@ -16,6 +16,7 @@
   <description>The Raft engine: a pure consensus core in a thin shell.</description>
 
   <properties>
+    <test.forks>2</test.forks>
     <!-- Tests that look at what is logged. -->
     <huck.test.jvm>--add-reads dev.huck.raft.core=ch.qos.logback.classic,ch.qos.logback.core</huck.test.jvm>
     <!-- Nothing is exported: its pages are for those who work on it. -->

@@ -16,6 +16,7 @@
   <description>A deterministic simulator of whole clusters, and the contract suites of the plug-in interfaces.</description>
 
   <properties>
+    <test.forks>2</test.forks>
     <huck.app.phase>package</huck.app.phase>
     <!-- "exports" would want "requires static transitive org.jspecify", and then nobody without JSpecify could compile
          against this module. -->

@@ -16,6 +16,7 @@
   <description>The Redis protocol over Netty, for clients and peers on one port.</description>
 
   <properties>
+    <test.forks>2</test.forks>
     <!-- Nothing is exported: its pages are for those who work on it. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>

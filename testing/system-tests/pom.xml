@@ -17,6 +17,7 @@
   <description>Tests of the engine, the launchers and the packages with real processes, and the fault campaigns. Not published.</description>
 
   <properties>
+    <test.forks>2</test.forks>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -7,10 +7,12 @@ import dev.huck.raft.testkit.cluster.TestCluster;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The one of the {@linkplain ScenariosTest scenarios} in which the engine's clock decides. */
+@Tag("ci")
 class LockClusterTest {
     private final AtomicInteger nodes = new AtomicInteger();
     private final AtomicLongArray secondsBehind = new AtomicLongArray(3);

@@ -9,9 +9,11 @@ import dev.huck.raft.api.spi.Providers;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** On the loopback interface alone. */
+@Tag("ci")
 class MdnsDiscoveryTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 

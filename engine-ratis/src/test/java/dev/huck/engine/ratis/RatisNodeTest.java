@@ -61,6 +61,7 @@ class RatisNodeTest {
     }
 
     @Test
+    @Tag("ci")
     void nodeGoesOnWhereItWasStopped() throws Exception {
         Options options = options("ratis", "a").build();
         try (Node node = open(options)) {

@@ -22,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,6 +120,7 @@ class AnyNodeIT {
     }
 
     @Test
+    @Tag("ci")
     void lettuceLeavesANodeThatIsStoppedWithoutAnError() throws Exception {
         NodeProcess leader = SharedCluster.reset(shared);
         RedisClient client = RedisClient.create("redis://127.0.0.1:" + leader.port());
@@ -137,6 +139,7 @@ class AnyNodeIT {
     }
 
     @Test
+    @Tag("ci")
     void clientsOfRedisClusterAreToldTheSlotAndWhichNodeIsDead() throws Exception {
         Programs.require("redis-cli");
         try (ClusterProcesses cluster = threeNodes("--redirect", "moved")) {
@@ -156,6 +159,7 @@ class AnyNodeIT {
     }
 
     @Test
+    @Tag("ci")
     void clientsOfSentinelAreSentAwayWhenTheirNodeNoLongerLeads() throws Exception {
         try (ClusterProcesses cluster = threeNodes("--redirect", "sentinel")) {
             NodeProcess leader = cluster.awaitLeader();

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -161,6 +162,7 @@ class ClientsIT {
     }
 
     @Test
+    @Tag("ci")
     void redisBenchmarkRunsWithoutAWarning() throws Exception {
         Programs.require("redis-benchmark");
         Run run = run(

@@ -115,6 +115,7 @@ class CloneStormTest {
     }
 
     @Test
+    @Tag("long")
     void withoutRedeliveryAnElementThatIsLostWithANodeIsFound() {
         StormFailure found = assertThrows(
                 StormFailure.class, leaving(() -> redelivering(0), true).seeds(200)::run);
@@ -224,6 +225,7 @@ class CloneStormTest {
     }
 
     @Test
+    @Tag("long")
     void anElementThatIsTakenForAClientAndNotGivenToItIsFound() {
         StormFailure found = assertThrows(
                 StormFailure.class, lists(PlantedClone.losesWhatItWaitedFor()).seeds(20)::run);
@@ -231,6 +233,7 @@ class CloneStormTest {
     }
 
     @Test
+    @Tag("long")
     void anElementThatIsLostWithItsClientIsFound() {
         StormFailure found = assertThrows(
                 StormFailure.class,
@@ -239,6 +242,7 @@ class CloneStormTest {
     }
 
     @Test
+    @Tag("long")
     void anElementThatIsNotPutBackIsFound() {
         StormFailure found = assertThrows(
                 StormFailure.class,

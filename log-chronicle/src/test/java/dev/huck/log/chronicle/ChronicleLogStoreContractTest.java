@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 
 /** Holds the store to the contract. */
-@Tag("ci")
+@Tag("long")
 class ChronicleLogStoreContractTest extends LogStoreContract {
     @Override
     protected LogStoreProvider provider() {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -207,6 +208,7 @@ class ChronicleLogStoreTest {
     /** Memory is for runs of entries, none of which is shorter than tens of kilobytes unless the log was changed there. */
     @Test
     @Timeout(120)
+    @Tag("ci")
     void aMillionEntriesAreAFewThousandRuns() throws IOException {
         try (ChronicleLogStore store = Logs.open(directory)) {
             for (int from = 1; from < 1_000_000; from += 10_000) {

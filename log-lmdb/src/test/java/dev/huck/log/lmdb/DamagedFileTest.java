@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dhuck.lmdb.damages=5000} does it more often, {@code -Dhuck.lmdb.seed=17} begins elsewhere.
  */
-@Tag("ci")
+@Tag("long")
 class DamagedFileTest {
     private static final List<Damage> KINDS = List.of(Damage.values());
     private static final int TIMES = Integer.getInteger("huck.lmdb.damages", 200);

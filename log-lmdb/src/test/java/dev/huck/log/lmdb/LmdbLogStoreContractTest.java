@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Holds the store to the contract. */
-@Tag("ci")
+@Tag("long")
 class LmdbLogStoreContractTest extends LogStoreContract {
     @TempDir
     private static Path temporaryOfKilledProcesses;

@@ -13,10 +13,12 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** File systems from which no library can be loaded; wants root on Linux. Each in a process of its own, as natives are loaded once. */
+@Tag("ci")
 class NoexecTest {
     @TempDir
     private Path disk;

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Long strings with the same hash. Each script here would end by itself, so none can pass by taking its time. */
-@Tag("ci")
+@Tag("long")
 class CollisionsTest extends WithEngine {
     private static final String REST = "local all, rest = {}, ('x'):rep(2000) ";
     /** Makes one string of 15,000 records, without making any of them. */

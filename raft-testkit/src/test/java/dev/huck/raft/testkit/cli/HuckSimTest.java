@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
@@ -49,6 +50,7 @@ class HuckSimTest {
     }
 
     @Test
+    @Tag("ci")
     void theHashIsTheSameHoweverManyThreadsRun() {
         String alone = run("--seeds", "4", "--threads", "1").hash();
         assertEquals(alone, run("--seeds", "4", "--threads", "3").hash());

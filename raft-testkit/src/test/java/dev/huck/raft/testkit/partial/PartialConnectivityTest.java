@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -93,6 +94,7 @@ class PartialConnectivityTest {
     }
 
     @Test
+    @Tag("ci")
     void everyConnectedGraphOfFiveNodesBehavesAsDocumentedWhoeverLed() throws IOException {
         List<Links> graphs = Links.connected(5);
         assertEquals(21, graphs.size());

@@ -63,6 +63,7 @@ class SearchTest {
     }
 
     @Test
+    @Tag("long")
     void aChangeOfMembershipBreaksNothing() {
         isWholeAndClean(bounds(2, 0, 2, false, new int[] {1, 0, 0, 0}), 500);
     }

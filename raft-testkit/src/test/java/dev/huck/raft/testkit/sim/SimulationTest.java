@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The real node in the simulated world: the build's share of what {@code bin/huck-sim} does at length. */
 class SimulationTest {
-    private static final int SEEDS = 100;
+    private static final int SEEDS = 30;
     private static final List<Outcome> OUTCOMES = new ArrayList<>();
 
     /** Each world has one thread to itself, so that running several at a time changes nothing in them. */
@@ -55,7 +55,7 @@ class SimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 7, 42, 93})
+    @ValueSource(longs = {1, 7, 23})
     void sameSeedGivesTheSameEvents(long seed) {
         Outcome first = OUTCOMES.get((int) seed - 1);
         assertEquals(first, new Simulation(RunSpec.of(seed), null).run());

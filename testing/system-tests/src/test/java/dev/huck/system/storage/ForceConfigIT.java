@@ -107,6 +107,7 @@ class ForceConfigIT {
     }
 
     @Test
+    @Tag("long")
     void aScriptThatHoldsUpEveryNodeIsDroppedAndNothingAcknowledgedIsLost() throws Exception {
         // Lua hashes a number by the sum of its two halves, so these all collide, and each step takes longer than the
         // last.
