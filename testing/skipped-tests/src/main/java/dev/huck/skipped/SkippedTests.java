@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -29,7 +29,7 @@ public final class SkippedTests {
      */
     public static void main(String[] arguments) throws IOException {
         Path project = Path.of(arguments[0]);
-        SortedSet<String> lines = find(project, Instant.parse(arguments[1]));
+        NavigableSet<String> lines = find(project, Instant.parse(arguments[1]));
         Files.write(Files.createDirectories(project.resolve("target")).resolve("skipped.txt"), lines);
         lines.forEach(System.out::println);
         if (arguments.length > 2 && arguments[2] != null && !arguments[2].isBlank()) {
@@ -38,7 +38,7 @@ public final class SkippedTests {
     }
 
     /** Reads the reports that were written since {@code start}. Older ones are of other builds. */
-    static SortedSet<String> find(Path project, Instant start) throws IOException {
+    static NavigableSet<String> find(Path project, Instant start) throws IOException {
         List<Path> reports;
         try (Stream<Path> files = Files.find(
                 project,
@@ -48,7 +48,7 @@ public final class SkippedTests {
                         && !attributes.lastModifiedTime().toInstant().isBefore(start))) {
             reports = files.toList();
         }
-        SortedSet<String> lines = new TreeSet<>();
+        NavigableSet<String> lines = new TreeSet<>();
         for (Path report : reports) {
             String name = report.getFileName().toString();
             if (name.startsWith("TEST-") && name.endsWith(".xml")) {
@@ -69,7 +69,7 @@ public final class SkippedTests {
         return folder != null && (folder.endsWith("surefire-reports") || folder.endsWith("failsafe-reports"));
     }
 
-    private static void addSkippedCases(Path report, SortedSet<String> lines) throws IOException {
+    private static void addSkippedCases(Path report, NavigableSet<String> lines) throws IOException {
         NodeList skipped;
         try {
             skipped = DocumentBuilderFactory.newInstance()
