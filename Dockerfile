@@ -2,13 +2,13 @@
 FROM maven:3-eclipse-temurin-17 AS build
 WORKDIR /huck
 COPY . .
-RUN mvn -B -ntp -pl coordination -am -Pquick -Dmaven.test.skip=true package
+RUN mvn -B -ntp -pl modules/coordination -am -Pquick -Dmaven.test.skip=true package
 
 FROM eclipse-temurin:17-jre
 RUN useradd --system --uid 7481 huck && install -d -o huck /data
 COPY --from=build /huck/bin/coordinator /opt/huck/bin/
 COPY --from=build /huck/bin/lib /opt/huck/bin/lib
-COPY --from=build /huck/coordination/target/app/lib /opt/huck/lib
+COPY --from=build /huck/modules/coordination/target/app/lib /opt/huck/lib
 USER huck
 VOLUME /data
 EXPOSE 7481

@@ -9,7 +9,7 @@
     <groupId>dev.huck</groupId>
     <artifactId>huck-bom</artifactId>
     <version>0.1.0-SNAPSHOT</version>
-    <relativePath>huck-bom/pom.xml</relativePath>
+    <relativePath>modules/huck-bom/pom.xml</relativePath>
   </parent>
 
   <artifactId>huck-parent</artifactId>
@@ -18,33 +18,33 @@
   <name>Huck</name>
   <description>Make any Java data structure a fault-tolerant cluster, with Raft and the Redis protocol.</description>
   <modules>
-    <module>huck-bom</module>
+    <module>modules/huck-bom</module>
     <module>raft-api</module>
     <module>raft-core</module>
-    <module>log-segment</module>
+    <module>modules/log-segment</module>
     <module>log-lmdb</module>
     <module>log-chronicle</module>
     <module>transport-redcon</module>
-    <module>script-lua</module>
-    <module>raft-testkit</module>
-    <module>huck-log</module>
-    <module>service-http</module>
-    <module>discovery-mdns</module>
-    <module>huck-metrics</module>
-    <module>huck-server</module>
-    <module>raft-json</module>
-    <module>huck-client</module>
+    <module>modules/script-lua</module>
+    <module>testing/raft-testkit</module>
+    <module>modules/huck-log</module>
+    <module>modules/service-http</module>
+    <module>modules/discovery-mdns</module>
+    <module>modules/huck-metrics</module>
+    <module>modules/huck-server</module>
+    <module>modules/raft-json</module>
+    <module>modules/huck-client</module>
     <module>testing/harness</module>
     <module>example-clone</module>
     <module>testing/system-tests</module>
-    <module>example-ticket</module>
-    <module>engine-ratis</module>
-    <module>example-timeseries</module>
-    <module>coordination</module>
-    <module>docs/guide/samples</module>
+    <module>examples/ticket</module>
+    <module>modules/engine-ratis</module>
+    <module>examples/timeseries</module>
+    <module>modules/coordination</module>
+    <module>examples/guide</module>
     <module>bench</module>
-    <module>bench-parts</module>
-    <module>module-test</module>
+    <module>bench/parts</module>
+    <module>testing/module-test</module>
   </modules>
 
   <properties>
@@ -129,7 +129,7 @@
     <nullaway.jspecify>false</nullaway.jspecify>
     <palantir-java-format.version>2.74.0</palantir-java-format.version>
 
-    <!-- Plugins. Those that run on the BOM too are in huck-bom/pom.xml. -->
+    <!-- Plugins. Those that run on the BOM too are in modules/huck-bom/pom.xml. -->
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
     <license-maven-plugin.version>2.7.1</license-maven-plugin.version>
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
@@ -741,7 +741,7 @@
               <finalName>huck-${project.version}</finalName>
               <attach>false</attach>
               <descriptors>
-                <descriptor>example-clone/src/archive/sources.xml</descriptor>
+                <descriptor>deploy/archive/sources.xml</descriptor>
               </descriptors>
             </configuration>
           </execution>
@@ -755,7 +755,7 @@
     <profile>
       <id>peers</id>
       <modules>
-        <module>bench-peers</module>
+        <module>bench/peers</module>
       </modules>
     </profile>
     <!-- Modules that are of no use without tests. -->
@@ -767,8 +767,8 @@
         </property>
       </activation>
       <modules>
-        <module>client-matrix</module>
-        <module>released</module>
+        <module>testing/client-matrix</module>
+        <module>testing/released</module>
         <module>testing/skipped-tests</module>
       </modules>
     </profile>
@@ -914,7 +914,7 @@
       </build>
     </profile>
     <!-- mvn -Prelease: the published modules with sources, javadoc and licences, as a Maven repository in target/release. The
-         rest of this profile is in huck-bom/pom.xml. -->
+         rest of this profile is in modules/huck-bom/pom.xml. -->
     <profile>
       <id>release</id>
       <build>

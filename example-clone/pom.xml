@@ -172,7 +172,7 @@
                   <appendAssemblyId>false</appendAssemblyId>
                   <attach>false</attach>
                   <descriptors>
-                    <descriptor>src/archive/archive.xml</descriptor>
+                    <descriptor>../deploy/archive/archive.xml</descriptor>
                   </descriptors>
                 </configuration>
               </execution>

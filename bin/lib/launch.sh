@@ -149,7 +149,7 @@ is_built() {
 # from it makes it newer.
 stale() {
   is_built || return 0
-  local sources=("$root/pom.xml" "$root/huck-bom/pom.xml") part
+  local sources=("$root/pom.xml" "$root/modules/huck-bom/pom.xml") part
   while read -r part; do
     if has_jar "$part"; then
       sources+=("$root/$part/pom.xml" "$root/$part/src/main")

@@ -26,7 +26,7 @@ class EtcdCommandTest {
     @Test
     void bothServersAreMeasuredWithEachLoad() {
         Path home = Path.of("..").toAbsolutePath().normalize();
-        assumeTrue(Files.isDirectory(home.resolve("coordination/target/app/lib")), "no packaged coordinator");
+        assumeTrue(Files.isDirectory(home.resolve("modules/coordination/target/app/lib")), "no packaged coordinator");
         assumeTrue(!Machine.firstLine("etcd", "--version").equals(Machine.UNKNOWN), "no etcd on the PATH");
         int code = line.execute(
                 "--rounds=1",

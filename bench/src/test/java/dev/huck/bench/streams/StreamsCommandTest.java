@@ -27,7 +27,7 @@ class StreamsCommandTest {
     @Tag("long")
     void allStreamsGetAllChanges() {
         Path home = Path.of("..").toAbsolutePath().normalize();
-        assumeTrue(Files.isDirectory(home.resolve("coordination/target/app/lib")), "no packaged coordinator");
+        assumeTrue(Files.isDirectory(home.resolve("modules/coordination/target/app/lib")), "no packaged coordinator");
         StringWriter said = new StringWriter();
         CommandLine line = new CommandLine(new StreamsCommand()).setOut(new PrintWriter(said));
         String data = folder.resolve("run").toString();

@@ -16,7 +16,7 @@ class SkippedTestsTest {
 
     @Test
     void disabledTestsFailedAssumptionsAndPrintedLinesOfThisBuildAreListed() throws IOException {
-        Path reports = Files.createDirectories(project.resolve("docs/guide/samples/target/failsafe-reports"));
+        Path reports = Files.createDirectories(project.resolve("examples/guide/target/failsafe-reports"));
         Files.writeString(
                 reports.resolve("TEST-a.FirstIT.xml"),
                 """

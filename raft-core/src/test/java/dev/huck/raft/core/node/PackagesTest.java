@@ -70,7 +70,7 @@ class PackagesTest {
     /** The source files of each package. Looks into no {@code target}, where other modules are being built meanwhile. */
     private static Map<String, List<Path>> packages() throws IOException {
         Map<String, List<Path>> packages = new TreeMap<>();
-        List<Path> modules = new ArrayList<>(List.of(Path.of("../docs/guide/samples")));
+        List<Path> modules = new ArrayList<>(List.of(Path.of("../examples/guide")));
         for (String parent : List.of("..", "../testing")) {
             try (Stream<Path> folders = Files.list(Path.of(parent))) {
                 folders.forEach(modules::add);

@@ -115,7 +115,7 @@ class LauncherTest {
     @Test
     void newerSourceOfAModuleThatTheProgramDoesNotRunIsNotBuilt() throws Exception {
         run(folder, List.of(root.resolve("bin/clone").toString()));
-        Path source = Files.writeString(root.resolve("raft-testkit/src/main/java/B.java"), "class B {}");
+        Path source = Files.writeString(root.resolve("testing/raft-testkit/src/main/java/B.java"), "class B {}");
         Files.setLastModifiedTime(source, FileTime.from(Instant.now().plusSeconds(1)));
         run(folder, List.of(root.resolve("bin/clone").toString()));
         assertEquals(1, builds());

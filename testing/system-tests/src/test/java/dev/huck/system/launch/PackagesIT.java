@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What packages/build makes: unpacked, but not installed on this machine. */
+/** What deploy/packages/build makes: unpacked, but not installed on this machine. */
 @Tag("long")
 class PackagesIT {
     private static final Path ROOT = Home.root();
@@ -59,7 +59,7 @@ class PackagesIT {
     }
 
     private static List<Path> build() throws Exception {
-        return run(List.of(ROOT.resolve("packages/build").toString()))
+        return run(List.of(ROOT.resolve("deploy/packages/build").toString()))
                 .lines()
                 .map(Path::of)
                 .toList();

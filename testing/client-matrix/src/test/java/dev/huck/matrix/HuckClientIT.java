@@ -1,0 +1,114 @@
+package dev.huck.matrix;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.client.HuckClient;
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Answer.Outcome;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.ExactlyOnceClient;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Result;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Huck's own client with nodes in processes of their own. */
+@Tag("ci")
+class HuckClientIT {
+    @TempDir
+    static Path folder;
+
+    private static ClusterProcesses cluster;
+
+    @BeforeAll
+    static void start() throws Exception {
+        cluster = new ClusterProcesses(folder).grow(3);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    private static HuckClient connect() {
+        return HuckClient.connect(
+                cluster.nodes().stream().map(NodeProcess::address).toArray(String[]::new));
+    }
+
+    @Test
+    void theProgramOfTheReadmeRuns() throws Exception {
+        String source = Files.readString(Path.of("src/test/java/dev/huck/matrix/Greeting.java"))
+                .replaceFirst("package .*\\s+", "")
+                .replaceFirst("/\\*\\*.*\\s+", "");
+        String readme = Files.readString(Path.of("../modules/huck-client/README.md"));
+        assertTrue(readme.contains("```java\n" + source + "```"), "the README has another text than " + source);
+        PrintStream out = System.out;
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+        try {
+            Greeting.main(new String[] {cluster.nodes().get(1).address()});
+        } finally {
+            System.setOut(out);
+        }
+        // A logger may say at first where it found its configuration.
+        String text = printed.toString(StandardCharsets.UTF_8);
+        assertTrue(text.endsWith("hello\n2 visitors, the last one counted once\n"), text);
+    }
+
+    @Test
+    void commandsOfATransactionAreDoneTogetherOrNotAtAll() {
+        try (HuckClient client = connect()) {
+            client.call("SET", "text", "a");
+            Answer done = client.transaction(
+                            List.of(Command.of("INCR", "n"), Command.of("INCR", "text"), Command.of("GET", "n")))
+                    .toCompletableFuture()
+                    .join();
+            List<Result> results = ((Result.Array) done.result()).elements();
+            assertEquals(new Result.Int(1), results.get(0));
+            assertTrue(results.get(1).isError(), "an error among the results");
+            assertEquals("1", results.get(2).asString());
+
+            Answer invalid = client.transaction(List.of(Command.of("INCR", "n"), Command.of("INCR")))
+                    .toCompletableFuture()
+                    .join();
+            assertThrows(CommandException.class, invalid.result()::orThrow);
+            assertEquals(Outcome.ANSWERED, invalid.outcome());
+            assertEquals("1", client.call("GET", "n").asString());
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aLeaderThatStandsStillIsLeft() throws Exception {
+        NodeProcess leader = cluster.awaitLeader();
+        try (HuckClient client = connect();
+                ExactlyOnceClient session = client.exactlyOnce()) {
+            client.call("SET", "before", "yes");
+            assertEquals(1, session.send("INCR", "counted").asLong());
+            leader.pause();
+            try {
+                assertEquals("yes", client.call("GET", "before").asString());
+                assertEquals(2, session.send("INCR", "counted").asLong());
+            } finally {
+                leader.resume();
+            }
+            assertEquals("2", client.call("GET", "counted").asString());
+        } catch (HuckException.OutcomeUnknown e) {
+            throw new AssertionError("a read has no unknown outcome", e);
+        }
+    }
+}

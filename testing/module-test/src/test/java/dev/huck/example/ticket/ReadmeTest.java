@@ -1,0 +1,50 @@
+package dev.huck.example.ticket;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+
+/** What the README shows is what the build compiles and runs. */
+class ReadmeTest {
+    private static final Path README = Path.of("..", "README.md");
+    private static final Path SOURCE =
+            Path.of("..", "examples/ticket/src/main/java/dev/huck/example/tickets/Tickets.java");
+
+    @Test
+    void ticketServerOfTheReadmeIsTheOneThatIsCompiled() throws IOException {
+        String readme = Files.readString(README);
+        int start = readme.indexOf("```java\n");
+        int end = readme.indexOf("```", start + 1);
+        assertTrue(start >= 0 && end > start, "the README has no Java example");
+        assertEquals(Files.readString(SOURCE), readme.substring(start + "```java\n".length(), end));
+    }
+
+    @Test
+    void pomOfTheReadmeAsksForWhatIsInstalled() throws IOException {
+        String readme = Files.readString(README);
+        int start = readme.indexOf("```xml\n");
+        String pom = readme.substring(start, readme.indexOf("```", start + 1));
+        String bom = Files.readString(Path.of("..", "huck-bom", "pom.xml"));
+        Matcher version = Pattern.compile("<artifactId>huck-bom</artifactId>\\s*<version>(.*?)</version>")
+                .matcher(bom);
+        assertTrue(version.find() && pom.contains(version.group(1)), "the README's pom.xml has another version");
+        Matcher part = Pattern.compile("<groupId>dev.huck</groupId>\\s*<artifactId>(.*?)</artifactId>")
+                .matcher(pom);
+        while (part.find()) {
+            assertTrue(bom.contains(part.group(1)), part.group(1) + " is not in the BOM");
+        }
+    }
+
+    @Test
+    void readmeIsShortEnoughToBeRead() throws IOException {
+        String prose = Files.readString(README).replaceAll("(?s)```.*?```", " ");
+        long words = Pattern.compile("\\S*\\w\\S*").matcher(prose).results().count();
+        assertTrue(words <= 600, words + " words outside of the examples");
+    }
+}

@@ -1,0 +1,68 @@
+# shellcheck shell=bash
+# The data of a released coordinator. Read by testing/released/make, which has the functions that are used here.
+
+# Writes every kind of node and of claim, below the path /$1.
+write_coordinator() {
+  local p=/$1 holder waiter closed token
+  ask BLOB PUT "$p/blob" first
+  ask BLOB PUT "$p/blob" second TYPE text/plain IF VALUE first
+  fails BLOB PUT "$p/blob" third IF MISSING
+  ask BLOB PUT "$p/gone" soon
+  ask DELETE "$p/gone"
+  ask BLOB PUT "$p/expired" soon TTL 1
+  ask BLOB PUT "$p/expires" later TTL 1000000000
+  ask CREATE queue "$p/queue"
+  ask QUEUE PUSH "$p/queue" a
+  ask QUEUE PUSH "$p/queue" b
+  ask QUEUE POP "$p/queue"
+  ask CREATE set "$p/set"
+  ask SET INSERT "$p/set" member
+
+  # Time without a leader does not count against a session, so these are open whenever the directory is used.
+  holder=$(reply SESSION OPEN TTL 3600 LABEL holder)
+  waiter=$(reply SESSION OPEN TTL 3600 LABEL waiter)
+  closed=$(reply SESSION OPEN TTL 3600 LABEL closed)
+
+  # A lock that is held, with a request in its queue.
+  token=$(reply LOCK ACQUIRE "$p/held" SESSION "$holder" REQUEST 1)
+  ask LOCK ACQUIRE "$p/held" SESSION "$waiter" REQUEST 1 QUEUE
+  ask CAS LOCK "$p/held" "$token" THEN BLOB PUT "$p/fenced" "$token"
+
+  # Requests that wait, and are granted when a session is closed and when one expires.
+  ask LOCK ACQUIRE "$p/passed" SESSION "$closed"
+  waiting LOCK ACQUIRE "$p/passed" SESSION "$waiter" REQUEST 2
+  ask SESSION CLOSE "$closed"
+  served
+  ask LOCK ACQUIRE "$p/abandoned" TTL 5
+  waiting LOCK ACQUIRE "$p/abandoned" SESSION "$waiter" REQUEST 3
+  served
+  waiting BARRIER ENTER "$p/barrier" 2 SESSION "$waiter" REQUEST 4
+  ask BARRIER ENTER "$p/barrier" 2 SESSION "$holder" REQUEST 2
+  served
+
+  ask LOCK ACQUIRE "$p/shared" SHARED SESSION "$holder" REQUEST 3
+  ask LOCK ACQUIRE "$p/shared" SHARED SESSION "$waiter" REQUEST 5
+  ask ELECTION CAMPAIGN "$p/election" host:1234 SESSION "$holder" REQUEST 4
+  ask SEMAPHORE SET "$p/semaphore" 5
+  ask SEMAPHORE ACQUIRE "$p/semaphore" PERMITS 3 SESSION "$holder" REQUEST 5
+  ask SESSION RENEW "$holder"
+
+  query LS "$p"
+  query KEY GET "$p/blob"
+  query BLOB GET "$p/expires"
+  query BLOB GET "$p/fenced"
+  query QUEUE FRONT "$p/queue"
+  query SET UNION "$p/set"
+  query CHANGES 0 PATH "$p" SUBTREE
+  query SESSION GET "$holder"
+  query SESSION GET "$waiter"
+  query SESSION GET "$closed"
+  query LOCK LIST "$p"
+  query ELECTION LEADER "$p/election"
+  query SEMAPHORE GET "$p/semaphore"
+  query BARRIER GET "$p/barrier"
+  # A repeated request finds its grant.
+  query LOCK ACQUIRE "$p/held" SESSION "$holder" REQUEST 1
+  update LOCK RELEASE "$p/held" "$token"
+  update LOCK GET "$p/held"
+}

@@ -1,0 +1,16 @@
+# shellcheck shell=bash
+# The data of the released examples. Read by testing/released/make, which has the functions that are used here.
+
+# Its snapshots are JSON.
+write_ticket() {
+  for _ in {1..10}; do ask TICKET; done
+  update TICKET
+}
+
+write_timeseries() {
+  local i
+  for i in {1..10}; do ask WRITE "$1" "$i.5" "${i}000000000"; done
+  ask WRITE "$1" 42
+  query QUERY "$1" 0 4000000000000000000
+  query STATS "$1"
+}
