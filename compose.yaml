@@ -4,7 +4,7 @@
 #   curl http://127.0.0.1:7481/readyz
 #
 # --insecure: anyone who can reach a node's port controls the data. Here only this machine and these three containers can.
-# docs/security.md says how to secure nodes that others can reach.
+# docs/operations/security.md says how to secure nodes that others can reach.
 
 x-node: &node
   build: .

@@ -1,5 +1,5 @@
 # Rules for Prometheus. Limits are etcd's where etcd has them; change them to what your disks and networks do on good days.
-# docs/monitoring.md says what each metric means.
+# docs/operations/monitoring.md says what each metric means.
 groups:
   - name: huck
     rules:

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What clients and tools ask of a server rather than of its data, side by side with a real redis-server. */
 @Tag("ci")
 class NodeAgreementIT {
-    private static final Path MANUAL = Path.of("..", "docs", "redis.md");
+    private static final Path MANUAL = Path.of(System.getProperty("huck.home"), "docs/redis/compatibility.md");
     private static final String HEADING = "## Commands that are missing";
 
     /** One command a line; nothing has changed either server before. */

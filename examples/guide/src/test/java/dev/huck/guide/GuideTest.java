@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** What the guide shows is what is compiled and run here. */
 class GuideTest {
-    private static final Path GUIDE = Path.of("..");
+    private static final Path PROJECT = Path.of(System.getProperty("huck.home"));
+    private static final Path GUIDE = PROJECT.resolve("docs/guide");
     private static final Pattern BLOCK = Pattern.compile("(?s)```java\n(.*?)```");
 
     private static String plain(String java) {
@@ -24,8 +25,8 @@ class GuideTest {
 
     private static String sources() throws IOException {
         StringBuilder all = new StringBuilder();
-        for (String folder : List.of("src", "../../../module-test/src/main")) {
-            try (Stream<Path> files = Files.walk(Path.of(folder))) {
+        for (String folder : List.of("examples/guide/src", "testing/module-test/src/main")) {
+            try (Stream<Path> files = Files.walk(PROJECT.resolve(folder))) {
                 for (Path file :
                         files.filter(each -> each.toString().endsWith(".java")).toList()) {
                     all.append(plain(Files.readString(file))).append('\n');
@@ -58,7 +59,7 @@ class GuideTest {
 
     @Test
     void theGuideNamesTheVersionOfJUnitThatTheProjectUses() throws IOException {
-        Matcher used = Pattern.compile("<junit.version>(.*?)<").matcher(Files.readString(Path.of("../../../pom.xml")));
+        Matcher used = Pattern.compile("<junit.version>(.*?)<").matcher(Files.readString(PROJECT.resolve("pom.xml")));
         assertTrue(used.find());
         String page = Files.readString(GUIDE.resolve("first-machine.md"));
         assertTrue(page.contains("<artifactId>junit-jupiter</artifactId>\n  <version>" + used.group(1) + "<"));

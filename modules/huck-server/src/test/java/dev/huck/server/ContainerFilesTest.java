@@ -23,7 +23,7 @@ import org.yaml.snakeyaml.Yaml;
 
 /** The files for containers are well-formed, and a node takes the settings in them. */
 class ContainerFilesTest {
-    private static final Path PROJECT = Path.of("..");
+    private static final Path PROJECT = Path.of(System.getProperty("huck.home"));
 
     /** What the image adds to a command. */
     private static List<String> entryPoint() throws IOException {
@@ -102,8 +102,7 @@ class ContainerFilesTest {
 
     @Test
     void podsFormAClusterOfAsManyAsThereAre() throws IOException {
-        String page = Files.readString(PROJECT.resolve("docs/kubernetes.md"));
-        String yaml = page.substring(page.indexOf("```yaml\n") + "```yaml\n".length(), page.lastIndexOf("```"));
+        String yaml = Files.readString(PROJECT.resolve("deploy/kubernetes/huck.yaml"));
         Map<String, Object> set = StreamSupport.stream(new Yaml().loadAll(yaml).spliterator(), false)
                 .map(ContainerFilesTest::map)
                 .filter(each -> each.get("kind").equals("StatefulSet"))

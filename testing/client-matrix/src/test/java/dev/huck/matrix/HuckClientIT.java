@@ -54,7 +54,7 @@ class HuckClientIT {
         String source = Files.readString(Path.of("src/test/java/dev/huck/matrix/Greeting.java"))
                 .replaceFirst("package .*\\s+", "")
                 .replaceFirst("/\\*\\*.*\\s+", "");
-        String readme = Files.readString(Path.of("../modules/huck-client/README.md"));
+        String readme = Files.readString(Path.of(System.getProperty("huck.home"), "modules/huck-client/README.md"));
         assertTrue(readme.contains("```java\n" + source + "```"), "the README has another text than " + source);
         PrintStream out = System.out;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();

@@ -199,7 +199,7 @@ final class JavaClients {
         return redisson(new Config(), mode, key, nodes);
     }
 
-    /** With the settings of docs/client-libraries.md, by which it finds the next leader sooner. */
+    /** With the settings of docs/redis/clients.md, by which it finds the next leader sooner. */
     Pusher redissonSoon(Mode mode, String key, List<String> nodes) throws IOException {
         Config config = new Config();
         if (mode == Mode.CLUSTER) {

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * A client with certain settings, whose first write is executed while its reply is lost.
  *
- * @param settings as in docs/client-libraries.md
+ * @param settings as in docs/redis/clients.md
  * @param repeats whether it sends the write again by itself, so that it is done twice
  */
 record LostReply(Row row, String settings, boolean repeats) {

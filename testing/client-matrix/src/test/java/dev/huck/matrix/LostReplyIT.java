@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What docs/client-libraries.md says of each client that repeats writes by itself, and of the settings against that. */
+/** What docs/redis/clients.md says of each client that repeats writes by itself, and of the settings against that. */
 @Tag("long")
 class LostReplyIT {
     @TempDir

@@ -9,7 +9,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Nodes of the clone with the engine of Apache Ratis, started as docs/ratis.md says. */
+/** Nodes of the clone with the engine of Apache Ratis, started as docs/reference/ratis.md says. */
 public final class RatisNodes {
     private static final Path JARS =
             Path.of("../modules/engine-ratis/target/app/lib").toAbsolutePath().normalize();

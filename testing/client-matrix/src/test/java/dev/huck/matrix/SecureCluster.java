@@ -20,7 +20,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Nodes as docs/security.md and docs/users.md set them up: with TLS, both secrets, and a user for the application. */
+/** Nodes as docs/operations/security.md sets them up: with TLS, both secrets, and a user for the application. */
 final class SecureCluster {
     private static final String ADMIN = "the-password-of-default";
     private static final String NEW_KEY = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes";
@@ -101,7 +101,7 @@ final class SecureCluster {
 
     /** Adds the application's user by the very command of the manual. */
     void addUser(ClusterProcesses cluster) throws Exception {
-        String command = Files.readAllLines(Path.of("../docs/users.md")).stream()
+        String command = Files.readAllLines(Path.of(System.getProperty("huck.home"), "docs/operations/security.md")).stream()
                 .filter(line -> line.startsWith("ACL SETUSER " + login.user()))
                 .findFirst()
                 .orElseThrow();

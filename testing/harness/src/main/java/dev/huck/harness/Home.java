@@ -15,7 +15,7 @@ public final class Home {
         return Path.of(home).toAbsolutePath().normalize();
     }
 
-    /** The absolute path of a file of the repository, such as {@code docs/operations.md}. */
+    /** The absolute path of a file of the repository, such as {@code docs/README.md}. */
     public static Path resolve(String path) {
         return root().resolve(path);
     }

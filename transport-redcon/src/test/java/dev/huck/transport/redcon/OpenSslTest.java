@@ -43,7 +43,7 @@ class OpenSslTest {
 
     @BeforeAll
     static void followTheManual() throws Exception {
-        Matcher commands = COMMANDS.matcher(Files.readString(Path.of("../docs/security.md")));
+        Matcher commands = COMMANDS.matcher(Files.readString(Path.of(System.getProperty("huck.home"), "docs/operations/security.md")));
         assertTrue(commands.find());
         String output = run(commands.group(1).replace("10.0.0.1", "127.0.0.1"));
         node = Served.options()

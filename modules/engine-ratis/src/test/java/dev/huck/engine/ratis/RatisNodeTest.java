@@ -206,7 +206,7 @@ class RatisNodeTest {
                 Map.entry("--snapshots-from-members", options -> options.snapshotsFromMembers(true)),
                 Map.entry("--protocol-max", options -> options.protocolMax(2)),
                 Map.entry("--check-invariants", options -> options.checkInvariants(true)));
-        String manual = Files.readString(Path.of("../docs/ratis.md"));
+        String manual = Files.readString(Path.of(System.getProperty("huck.home"), "docs/reference/ratis.md"));
         lacking.forEach((option, set) -> {
             assertRefused("not with this engine: " + option, set.apply(options("ratis", "a")));
             assertTrue(manual.contains("`" + option + "`"), option);

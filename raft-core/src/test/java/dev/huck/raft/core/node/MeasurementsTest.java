@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 class MeasurementsTest {
-    private static final Path MANUAL = Path.of("../docs/monitoring.md");
+    private static final Path MANUAL = Path.of(System.getProperty("huck.home"), "docs/operations/monitoring.md");
 
     private static RaftNode node;
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 class OwnProjectIT {
-    private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
+    private static final Path ROOT = Path.of(System.getProperty("huck.home"));
     private static final String TICKETS = "dev.huck.example.tickets.Tickets";
 
     private static final String SETTINGS =

@@ -12,9 +12,10 @@ import org.junit.jupiter.api.Test;
 
 /** What the README shows is what the build compiles and runs. */
 class ReadmeTest {
-    private static final Path README = Path.of("..", "README.md");
+    private static final Path PROJECT = Path.of(System.getProperty("huck.home"));
+    private static final Path README = PROJECT.resolve("README.md");
     private static final Path SOURCE =
-            Path.of("..", "examples/ticket/src/main/java/dev/huck/example/tickets/Tickets.java");
+            PROJECT.resolve("examples/ticket/src/main/java/dev/huck/example/tickets/Tickets.java");
 
     @Test
     void ticketServerOfTheReadmeIsTheOneThatIsCompiled() throws IOException {
@@ -30,7 +31,7 @@ class ReadmeTest {
         String readme = Files.readString(README);
         int start = readme.indexOf("```xml\n");
         String pom = readme.substring(start, readme.indexOf("```", start + 1));
-        String bom = Files.readString(Path.of("..", "huck-bom", "pom.xml"));
+        String bom = Files.readString(PROJECT.resolve("modules/huck-bom/pom.xml"));
         Matcher version = Pattern.compile("<artifactId>huck-bom</artifactId>\\s*<version>(.*?)</version>")
                 .matcher(bom);
         assertTrue(version.find() && pom.contains(version.group(1)), "the README's pom.xml has another version");

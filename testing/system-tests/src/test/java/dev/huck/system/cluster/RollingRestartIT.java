@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes are restarted one after the other, by the commands in docs/operations.md, each under a client that knows no other node:
+ * Three nodes are restarted one after the other, by the commands in docs/operations/upgrade.md, each under a client that knows no other node:
  * Lettuce as it is by default, which connects again and sends again what was not answered. No caller sees an error.
  */
 @Timeout(600)
@@ -95,7 +95,7 @@ class RollingRestartIT {
 
     /** The manual's three lines: stop it, start it as before, and look until it has caught up. */
     private static void restart(NodeProcess node, ClusterProcesses cluster) throws Exception {
-        List<String> lines = Files.readAllLines(Home.resolve("docs/operations.md")).stream()
+        List<String> lines = Files.readAllLines(Home.resolve("docs/operations/upgrade.md")).stream()
                 .dropWhile(line -> !line.startsWith("kill $PID"))
                 .limit(3)
                 .toList();

@@ -4,7 +4,7 @@ import dev.huck.raft.testkit.cluster.TestCluster;
 
 /**
  * Prints how long a test cluster of three takes to start: the first one in a JVM, and the next. No test, as the time depends on
- * the machine; {@code docs/testing.md} has the command.
+ * the machine; {@code docs/internals/testing.md} has the command.
  */
 final class StartTime {
     private StartTime() {}

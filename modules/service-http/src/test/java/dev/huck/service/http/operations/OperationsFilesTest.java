@@ -23,9 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The files in {@code ops}, which are for systems that run elsewhere. */
+/** The files in {@code deploy}, which are for systems that run elsewhere. */
 class OperationsFilesTest {
-    private static final Path OPS = Path.of("../ops").toAbsolutePath().normalize();
+    private static final Path OPS = Path.of(System.getProperty("huck.home"), "deploy");
 
     /** A rule for a metric that does not exist never fires, and nobody notices. */
     @ParameterizedTest

@@ -112,14 +112,15 @@ public final class HuckSim implements Callable<Integer> {
     @Option(
             names = "--known",
             description =
-                    "with --planted: first try the seeds listed in docs/planted-bugs.md; if the bug is found, skip"
+                    "with --planted: first try the seeds listed in testing/raft-testkit/tables/planted-bugs.md;"
+                            + " if the bug is found, skip"
                             + " the others")
     private boolean known;
 
     @Option(
             names = "--report",
             paramLabel = "FILE",
-            description = "with --planted: write the table of docs/planted-bugs.md")
+            description = "with --planted: write the table of testing/raft-testkit/tables/planted-bugs.md")
     private @Nullable Path report;
 
     @Option(
@@ -288,7 +289,7 @@ public final class HuckSim implements Callable<Integer> {
         if (known && report != null) {
             throw wrong("--report lists the first seed that finds each bug, so it can't be combined with --known");
         }
-        return (known ? run.with(home().resolve("docs/planted-bugs.md")) : run).run(bug, report) ? 0 : 1;
+        return (known ? run.with(home().resolve("testing/raft-testkit/tables/planted-bugs.md")) : run).run(bug, report) ? 0 : 1;
     }
 
     private PlantedRun plantedRun() {

@@ -72,8 +72,8 @@ final class PlantedReport {
                 + " from 1 on,\n" + PlantedRun.MOST_SEEDS
                 + " at most, until one violates a guarantee. Without the bug, the same seed must pass. Bugs that only some runs can"
                 + " show,\nsuch as those with clients that wait, are tried with the seeds of such runs.\n\n"
-                + "`bin/huck-sim --planted --report docs/planted-bugs.md` writes this page; the bugs are in"
-                + " `testing/raft-testkit/src/planted`.\n\n"
+                + "`bin/huck-sim --planted --report testing/raft-testkit/tables/planted-bugs.md` writes this page;"
+                + " the bugs are in `testing/raft-testkit/src/planted`.\n\n"
                 + "| bug | what is wrong | seed | violated guarantee |\n|---|---|---|---|\n");
         for (Row row : rows) {
             text.append(String.format(

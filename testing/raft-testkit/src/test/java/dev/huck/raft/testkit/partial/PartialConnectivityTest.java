@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Partial partitions: some links between nodes fail and others work. Checks the tables in
- * {@code docs/partial-connectivity.md}; {@code -Dhuck.tables=write} updates them.
+ * {@code tables/partial-connectivity.md}; {@code -Dhuck.tables=write} updates them.
  */
 class PartialConnectivityTest {
-    private static final Path DOCUMENT = Path.of("../docs/partial-connectivity.md");
+    private static final Path DOCUMENT = Path.of("tables/partial-connectivity.md");
     private static final int SEEDS = 5;
     private static final long TEN = 10 * TimedCores.TIMEOUT;
 

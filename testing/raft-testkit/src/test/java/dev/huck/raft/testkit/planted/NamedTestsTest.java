@@ -17,11 +17,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The tests and planted bugs named in the tables of {@code docs/test-coverage.md} and in the engine's {@code DESIGN.md}
- * exist.
+ * The tests and planted bugs named in the tables of {@code tables/test-coverage.md},
+ * {@code docs/internals/known-raft-failures.md} and the engine's {@code DESIGN.md} exist.
  */
 class NamedTestsTest {
-    private static final Path PROJECT = Path.of("..");
+    private static final Path PROJECT = Path.of(System.getProperty("huck.home"));
     private static final Pattern TEST = Pattern.compile("`(\\w+)\\.(\\w+)`");
     private static final Pattern PLANTED = Pattern.compile("planted `([\\w-]+)`");
     private static final Pattern ANNOTATED = Pattern.compile("@(Test|ParameterizedTest|RepeatedTest|TestFactory)\\b");
@@ -31,10 +31,17 @@ class NamedTestsTest {
     private static final String CRASHES = "What a crash leaves of a snapshot";
     private static final String FAILURES = "Known failures of other systems";
 
+    private static String pageOf(String section) {
+        return switch (section) {
+            case CRASHES -> "raft-core/DESIGN.md";
+            case FAILURES -> "docs/internals/known-raft-failures.md";
+            default -> "testing/raft-testkit/tables/test-coverage.md";
+        };
+    }
+
     /** The last column of each row. */
     private static List<String> rows(String section) throws IOException {
-        String page = Files.readString(
-                PROJECT.resolve(section.equals(CRASHES) ? "raft-core/DESIGN.md" : "docs/test-coverage.md"));
+        String page = Files.readString(PROJECT.resolve(pageOf(section)));
         int start = page.indexOf("\n## " + section + "\n");
         assertTrue(start >= 0, "the table is gone");
         int end = page.indexOf("\n## ", start + 1);
@@ -47,11 +54,9 @@ class NamedTestsTest {
 
     private static List<Path> sources() throws IOException {
         List<Path> sources = new ArrayList<>();
-        try (Stream<Path> top = Files.list(PROJECT);
-                Stream<Path> testing = Files.list(PROJECT.resolve("testing"))) {
-            Stream<Path> modules = Stream.concat(top, testing);
+        try (Stream<Path> modules = Files.walk(PROJECT, 2)) {
             for (Path module : modules.map(path -> path.resolve("src")).toList()) {
-                if (Files.isDirectory(module)) {
+                if (Files.isDirectory(module) && Files.exists(module.resolveSibling("pom.xml"))) {
                     try (Stream<Path> files = Files.walk(module)) {
                         files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
                     }

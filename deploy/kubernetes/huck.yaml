@@ -1,0 +1,65 @@
+# Three nodes of the coordination service; docs/operations/deploy.md explains this file.
+#
+# Gives each pod a DNS name. The pods have to find each other before they are ready.
+apiVersion: v1
+kind: Service
+metadata: {name: huck}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {app: huck}
+  ports: [{name: huck, port: 7481}]
+---
+# The service for clients, which routes to any ready node.
+apiVersion: v1
+kind: Service
+metadata: {name: huck-clients}
+spec:
+  selector: {app: huck}
+  ports: [{name: huck, port: 7481}]
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: huck}
+spec:
+  serviceName: huck
+  replicas: 3
+  podManagementPolicy: Parallel
+  selector: {matchLabels: {app: huck}}
+  template:
+    metadata: {labels: {app: huck}}
+    spec:
+      terminationGracePeriodSeconds: 30
+      securityContext: {runAsNonRoot: true, runAsUser: 7481, fsGroup: 7481}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector: {matchLabels: {app: huck}}
+      containers:
+        - name: huck
+          image: huck-coordinator
+          args: [--join, "huck:7481", --expect, "3", --readmit]
+          env:
+            - {name: HUCK_ID, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
+            - {name: HUCK_ADVERTISE, value: "$(HUCK_ID).huck:7481"}
+            - {name: HUCK_AUTH, valueFrom: {secretKeyRef: {name: huck, key: auth}}}
+            - {name: HUCK_PEER_SECRET, valueFrom: {secretKeyRef: {name: huck, key: peers}}}
+            - {name: HUCK_HTTP_NAMES, value: "huck-clients.default.svc,huck-clients.default.svc.cluster.local"}
+          ports: [{name: huck, containerPort: 7481}]
+          livenessProbe: {httpGet: {path: /livez, port: huck}, periodSeconds: 10, failureThreshold: 6}
+          readinessProbe: {httpGet: {path: "/readyz?noleader", port: huck}, periodSeconds: 2}
+          volumeMounts: [{name: data, mountPath: /data}]
+  volumeClaimTemplates:
+    - metadata: {name: data}
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources: {requests: {storage: 10Gi}}
+---
+# Maintenance takes one node at a time, so that a majority stays.
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata: {name: huck}
+spec:
+  maxUnavailable: 1
+  selector: {matchLabels: {app: huck}}
