@@ -39,7 +39,7 @@ public final class Launcher {
 
     /** Where the same copy of the project has the jars of the engine {@code ratis}, if they are built. */
     Path ratisJars() {
-        return folder().resolveSibling(Path.of("engine-ratis", "target", "app", "lib"));
+        return folder().resolveSibling(Path.of("modules", "engine-ratis", "target", "app", "lib"));
     }
 
     /** Builds the program if it is missing or outdated, and returns its version. */

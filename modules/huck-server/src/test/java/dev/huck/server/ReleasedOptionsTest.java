@@ -47,7 +47,7 @@ class ReleasedOptionsTest {
     /** The lines of every release. */
     private static List<String> releasedHelp() throws IOException {
         List<String> lines = new ArrayList<>();
-        try (DirectoryStream<Path> releases = Files.newDirectoryStream(Path.of("..", "released"))) {
+        try (DirectoryStream<Path> releases = Files.newDirectoryStream(Path.of("../../testing/released"))) {
             for (Path release : releases) {
                 Path help = release.resolve("help/clone.txt");
                 if (Files.exists(help)) {

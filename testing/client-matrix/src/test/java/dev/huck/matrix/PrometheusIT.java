@@ -9,6 +9,7 @@ import com.google.gson.JsonParser;
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
 import dev.huck.raft.testkit.cluster.Ports;
+import dev.huck.harness.Home;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Prometheus itself reads three nodes, with the files of {@code ops}. Only their addresses and times are changed. */
 @Tag("long")
 class PrometheusIT {
-    private static final Path OPS = Path.of("..", "ops");
+    private static final Path OPS = Home.resolve("deploy");
     private static final Set<String> OUTAGES =
             Set.of("HuckNodeDown", "HuckMemberSilent", "HuckNoLeader", "HuckNotReady");
 

@@ -6,13 +6,14 @@ import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import dev.huck.harness.Home;
 import java.nio.file.Path;
 import java.util.List;
 
 /** Nodes of the clone with the engine of Apache Ratis, started as docs/reference/ratis.md says. */
 public final class RatisNodes {
     private static final Path JARS =
-            Path.of("../modules/engine-ratis/target/app/lib").toAbsolutePath().normalize();
+            Home.resolve("modules/engine-ratis/target/app/lib");
     /** Ratis's port is so much higher than the node's, or lower if that would be one for outgoing connections. */
     private static final int APART = 10_000;
 

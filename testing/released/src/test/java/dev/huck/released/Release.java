@@ -21,7 +21,7 @@ import java.util.zip.ZipInputStream;
 record Release(Path folder) {
     /** Oldest first. */
     static List<Release> all() {
-        return list(Home.resolve("released")).stream()
+        return list(Home.resolve("testing/released")).stream()
                 .filter(folder -> Files.exists(folder.resolve("release.properties")))
                 .map(Release::new)
                 .sorted(Comparator.comparingLong(release -> Long.parseLong(release.property("committed"))))

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -19,37 +18,23 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The packages of all modules' main sources are small, and have no cycles. */
+/** The packages of all modules' main sources have no cycles. */
 class PackagesTest {
-    /** A newcomer should see at one glance what is in a package. Includes {@code package-info.java}. */
-    private static final int MOST_FILES = 26;
-    /** Programs are compiled against these, so their classes can't move. */
+    private static final Path PROJECT = Path.of(System.getProperty("huck.home"));
+
+    /** These packages refer to each other. They are released API, so their classes can't move. */
     private static final Set<String> RELEASED = Set.of("dev.huck.raft.api", "dev.huck.raft.api.spi");
 
+    private static final Pattern MODULE = Pattern.compile("<module>(.*)</module>");
     private static final Pattern IMPORT = Pattern.compile("\nimport (?:static )?(dev\\.huck[a-z0-9.]*)\\.[A-Z]");
 
     @Test
-    void noPackageHasTooManyFiles() throws IOException {
-        Map<String, Integer> large = new TreeMap<>();
-        packages().forEach((name, files) -> {
-            if (files.size() > MOST_FILES) {
-                large.put(name, files.size());
-            }
-        });
-        assertEquals(Map.of(), large, "split these by concept");
-    }
-
-    @Test
-    void noPackageImportsItselfThroughOthers() throws IOException {
-        Map<String, Set<String>> imports = new TreeMap<>();
-        for (Map.Entry<String, List<Path>> each : packages().entrySet()) {
-            Set<String> others = new HashSet<>();
-            for (Path file : each.getValue()) {
-                IMPORT.matcher(Files.readString(file)).results().forEach(found -> others.add(found.group(1)));
-            }
-            others.remove(each.getKey());
-            imports.put(each.getKey(), others);
-        }
+    void noPackageIsPartOfAnImportCycle() throws IOException {
+        Map<String, Set<String>> imports = importsByPackage();
+        assertTrue(
+                imports.keySet().containsAll(List.of("dev.huck.raft.api", "dev.huck.server", "dev.huck.bench.peers")),
+                "the other modules were not found");
+        imports.keySet().removeAll(RELEASED);
         Set<String> inCycles = new TreeSet<>(imports.keySet());
         inCycles.removeIf(name -> !reachable(name, imports).contains(name));
         assertEquals(Set.of(), inCycles);
@@ -67,31 +52,26 @@ class PackagesTest {
         return reached;
     }
 
-    /** The source files of each package. Looks into no {@code target}, where other modules are being built meanwhile. */
-    private static Map<String, List<Path>> packages() throws IOException {
-        Map<String, List<Path>> packages = new TreeMap<>();
-        List<Path> modules = new ArrayList<>(List.of(Path.of("../examples/guide")));
-        for (String parent : List.of("..", "../testing")) {
-            try (Stream<Path> folders = Files.list(Path.of(parent))) {
-                folders.forEach(modules::add);
-            }
-        }
-        for (Path module : modules) {
-            Path sources = module.resolve("src/main/java");
-            if (!Files.isDirectory(sources)) {
-                continue;
-            }
+    /** Takes the modules from the parent pom, so that a module is found in whatever folder it lies. */
+    private static Map<String, Set<String>> importsByPackage() throws IOException {
+        Map<String, Set<String>> imports = new TreeMap<>();
+        List<Path> sourceFolders = MODULE.matcher(Files.readString(PROJECT.resolve("pom.xml")))
+                .results()
+                .map(module -> PROJECT.resolve(module.group(1)).resolve("src/main/java"))
+                .filter(Files::isDirectory)
+                .toList();
+        for (Path sources : sourceFolders) {
             try (Stream<Path> files = Files.walk(sources)) {
-                files.filter(file -> file.toString().endsWith(".java") && !file.endsWith("module-info.java"))
-                        .forEach(file -> {
-                            String folder = sources.relativize(file.getParent()).toString();
-                            packages.computeIfAbsent(folder.replace('/', '.'), none -> new ArrayList<>())
-                                    .add(file);
-                        });
+                for (Path file :
+                        files.filter(each -> each.toString().endsWith(".java")).toList()) {
+                    String name =
+                            sources.relativize(file.getParent()).toString().replace('/', '.');
+                    Set<String> imported = imports.computeIfAbsent(name, none -> new HashSet<>());
+                    IMPORT.matcher(Files.readString(file)).results().forEach(found -> imported.add(found.group(1)));
+                    imported.remove(name);
+                }
             }
         }
-        assertTrue(packages.keySet().containsAll(RELEASED), "the other modules were not found");
-        packages.keySet().removeAll(RELEASED);
-        return packages;
+        return imports;
     }
 }

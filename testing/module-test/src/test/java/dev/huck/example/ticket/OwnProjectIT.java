@@ -75,7 +75,7 @@ class OwnProjectIT {
         Path sources = folder.resolve(archive.getFileName().toString().replace(".tar.gz", ""));
         String parts = "huck-bom,raft-api,raft-core,log-segment,transport-redcon,service-http,huck-server,raft-json,"
                 + "raft-testkit";
-        maven(sources, "install", "-DskipTests", "-pl", parts, "-am");
+        maven(sources, "install", "-DskipTests", "-pl", ":" + parts.replace(",", ",:"), "-am");
         for (String part : parts.split(",")) {
             try (Stream<Path> files = Files.walk(repository.resolve("dev/huck/" + part))) {
                 String all = files.map(file -> file.getFileName().toString()).collect(Collectors.joining(" "));

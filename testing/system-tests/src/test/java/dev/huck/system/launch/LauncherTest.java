@@ -47,13 +47,13 @@ class LauncherTest {
             Files.copy(BIN.resolve(file), root.resolve("bin").resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
         }
         StringBuilder modules = new StringBuilder();
-        for (String module : List.of("modules/engine", "raft-testkit", "example-clone")) {
+        for (String module : List.of("modules/engine", "testing/raft-testkit", "example-clone")) {
             modules.append("    <module>").append(module).append("</module>\n");
             Files.createDirectories(root.resolve(module).resolve("src/main/java"));
             Files.writeString(
                     root.resolve(module).resolve("pom.xml"),
                     "    <artifactId>parent</artifactId>\n  <artifactId>%s</artifactId>\n"
-                            .formatted(module.replace("modules/engine", "raft-core")));
+                            .formatted(module.replace("modules/engine", "raft-core").replace("testing/", "")));
         }
         Files.writeString(root.resolve("pom.xml"), modules);
         Files.writeString(source(), "class A {}");
@@ -66,8 +66,8 @@ class LauncherTest {
                 mkdir '%2$s/building' || echo overlapping >> '%1$s'
                 sleep 0.2
                 rmdir '%2$s/building'
-                for module in example-clone raft-testkit; do
-                  case " $* " in *" $module "*) lib='%2$s'/$module/target/app/lib; mkdir -p "$lib"; touch "$lib/raft-core-1.jar" "$lib/$module-1.jar";; esac
+                for module in example-clone testing/raft-testkit; do
+                  case " $* " in *" $module "*) lib='%2$s'/$module/target/app/lib; mkdir -p "$lib"; touch "$lib/raft-core-1.jar" "$lib/${module#*/}-1.jar";; esac
                 done
                 """
                         .formatted(builds, root));
@@ -123,7 +123,7 @@ class LauncherTest {
 
     /** Maven builds every module that a pom names, unless the name is in a profile that the launchers turn off. */
     @ParameterizedTest
-    @ValueSource(strings = {"example-clone", "coordination", "example-ticket", "example-timeseries", "huck-log"})
+    @ValueSource(strings = {"example-clone", "modules/coordination", "examples/ticket", "examples/timeseries", "modules/huck-log"})
     void firstStartBuildsNoModuleThatOnlyTestsNeed(String program) throws IOException {
         Pattern dependency = Pattern.compile(
                 "\n      <groupId>dev.huck</groupId>\\s*<artifactId>(.*?)</artifactId>(.*?)</dependency>",
@@ -136,7 +136,7 @@ class LauncherTest {
                 assertFalse(
                         found.group(2).contains("<scope>test"),
                         "move " + found.group(1) + " into the profile tests of " + pom);
-                modules.add(found.group(1));
+                modules.add(Files.isDirectory(Home.resolve(found.group(1))) ? found.group(1) : "modules/" + found.group(1));
             }
         }
         assertTrue(modules.contains("raft-core"), modules::toString);
