@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
-/** The leader looks after nodes that are or were away, several times a second. It waits for answers, so it has a stage of its own. */
+/**
+ * On the leader, checks several times a second for followers that are or were unreachable. The checks block, so they
+ * run on their own thread.
+ */
 final class Absences {
     private static final long LOOK_NANOS = 200_000_000L;
 
@@ -18,7 +21,7 @@ final class Absences {
     private final RatisServer ratis;
     private final Supplier<Client> clients;
     private final Runnable emptyEntry;
-    /** The members that have answered in this term, and so may have commands that wait. */
+    /** The members that have responded in this term, and whose clients may therefore have blocked commands. */
     private final Set<MemberName> heard = new HashSet<>();
 
     private long term;
@@ -31,7 +34,7 @@ final class Absences {
         this.emptyEntry = emptyEntry;
     }
 
-    /** Goes on until the stage is closed. */
+    /** Repeats the check until the thread is closed. */
     void watch() {
         try {
             look();
@@ -52,18 +55,19 @@ final class Absences {
                 followers.keySet().stream().filter(followers::get).toList();
         heard.addAll(answering);
         if (!members.containsAll(answering)) {
-            // Ratis only sees that a joining node has caught up when that takes an entry. In a second attempt it has
-            // them all.
+            // Ratis notices that a joining node has caught up only when that node receives an entry. In a second
+            // attempt to join, the node already has all entries, so the leader writes an empty entry.
             emptyEntry.run();
         }
-        // When an attempt to join fails, Ratis also stops sending to the learners that joined in this term, until the
-        // next one. It can look like that once while roles or members change.
+        // When an attempt to join fails, Ratis also stops replicating to the learners that joined in this term, until
+        // the next term. A follower can also be missing for one check while roles or members change, so two checks in a
+        // row must agree.
         boolean seems =
                 ratis.leads() && members.stream().filter(followers::containsKey).count() < members.size() - 1;
         boolean isOneForgotten = seems && seemedForgotten;
         seemedForgotten = seems;
-        // Commands that wait may be those of a silent member, and would take something for nobody. A new term ends
-        // them all, and nodes that are still there send theirs again.
+        // Blocked commands may belong to clients of an unresponsive member, and would pop elements that no client
+        // receives. A new term cancels all blocked commands, and the live nodes send theirs again.
         if (term == before && ratis.leads() && (isOneForgotten || (!answering.containsAll(heard) && othersWait()))) {
             ratis.handOver();
         } else {

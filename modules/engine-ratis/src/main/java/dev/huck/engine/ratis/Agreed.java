@@ -12,15 +12,15 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftConfiguration;
 
 /**
- * What the members have agreed on, as the machine wants to know it. Ratis's configuration has members only, so the leader writes
- * an entry with the rest after each change.
+ * The cluster's configuration in the form that the state machine expects. Ratis's configuration holds only the members,
+ * so after each change the leader writes a log entry with the remaining settings.
  */
 final class Agreed {
     private final Options options;
     private final long self;
     private final VersionRange machine;
 
-    /** As of the newest entry that was handed to the machine. */
+    /** The configuration as of the newest entry that was passed to the state machine. */
     private volatile Configuration configuration;
 
     Agreed(Options options, long self, VersionRange machine, Configuration configuration) {
@@ -34,7 +34,9 @@ final class Agreed {
         return configuration;
     }
 
-    /** Whether this node is a member there. Before that, it may not know yet what has been agreed on. */
+    /**
+     * Whether the agreed configuration lists this node. Until it does, this node may not know the cluster's settings.
+     */
     boolean isMember() {
         return configuration.member(self) != null;
     }
@@ -43,12 +45,15 @@ final class Agreed {
         configuration = newer;
     }
 
-    /** Returns what the leader has to write; equal to what it was if nothing. */
+    /**
+     * Returns the configuration that the leader must write to the log; equal to the current configuration if nothing
+     * has changed.
+     */
     Configuration next(RaftConfiguration members) {
         Configuration before = configuration;
         boolean first = before.members().isEmpty();
-        // The version of the machine's commands only rises with a Backup, as nobody knows what other members
-        // understand.
+        // The state machine's command version rises only when a backup is restored, because no node knows which
+        // versions the other members support.
         return new Configuration(
                 before.index(),
                 members(members),
@@ -56,7 +61,7 @@ final class Agreed {
                 first ? machine.newest() : before.machine());
     }
 
-    /** The members in Ratis's configuration. */
+    /** Converts the peers of Ratis's configuration to Huck's members. */
     List<Member> members(RaftConfiguration of) {
         List<Member> members = new ArrayList<>();
         of.getCurrentPeers(RaftPeerRole.FOLLOWER).forEach(peer -> members.add(member(peer, Member.Part.VOTER)));

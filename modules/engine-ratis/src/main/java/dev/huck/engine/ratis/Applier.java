@@ -34,11 +34,11 @@ import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands what Ratis has committed to the machine, and does not wait until that has applied it. What Ratis writes for itself is an
- * entry without content to the machine, whose entries have no gaps.
+ * Passes the entries that Ratis has committed to Huck's state machine, without waiting until they are applied. Ratis's
+ * internal entries are passed on as no-op entries, because the state machine's log must have no gaps.
  */
 final class Applier extends BaseStateMachine {
-    /** How far the machine may be behind before Ratis has to wait. */
+    /** How many entries the state machine may lag behind before Ratis's apply thread blocks. */
     private static final long MOST_ENTRIES = 10_000;
 
     private static final long MOST_BYTES = 64 << 20;
@@ -48,40 +48,42 @@ final class Applier extends BaseStateMachine {
     private final SnapshotFiles files;
     private final Events events;
     private @Nullable ReplicatedMachine machine;
-    /** The last entry that the machine was given. Written with the lock, read without. */
+    /** The last entry that was passed to the state machine. Written under the lock, read without it. */
     private volatile LogPosition handed = LogPosition.START;
 
     private long applied;
-    /** The last snapshot that Ratis knows of. Only used by its thread that applies. */
+    /** The index of the last snapshot that was reported to Ratis. Used only by Ratis's apply thread. */
     private long told;
 
     private long bytesBehind;
     private boolean closed;
 
-    /** What else happens in the log. Called in its order. */
+    /** Receives committed entries and other events of Ratis, in log order. */
     interface Events {
         /**
-         * An entry is committed.
+         * Called for each committed entry, before the state machine receives it.
          *
-         * @param entry as the machine gets it
-         * @param proposed what Ratis had; null if it is Ratis's own
-         * @return the requests that it carries; null if none of this node's clients
+         * @param entry the entry as the state machine receives it
+         * @param proposed the proposal stored in Ratis's log; null for an internal entry of Ratis
+         * @return the requests of this node's clients that the entry carries; null if there are none
          */
         Request @Nullable [] committed(LogEntry entry, @Nullable Envelope proposed);
 
-        /** Another node leads. */
+        /** Called when a new leader is known. */
         void leads(RaftPeerId leader);
 
-        /** The members have changed. */
+        /** Called when the cluster's membership has changed. */
         void configured();
 
-        /** Ratis can't go on. */
+        /** Called when Ratis has failed and can't continue. */
         void failed(Throwable cause);
 
-        /** Entries were skipped, because a snapshot with this configuration has replaced them. */
+        /** Called when a received snapshot with the given configuration has replaced log entries. */
         void skipped(Configuration configuration);
 
-        /** As {@link Founder#invited}. Not part of the log. */
+        /**
+         * Handles an invitation to join another cluster; see {@link Founder#invited}. Invitations are not log entries.
+         */
         String invited(Founder.Invitation invitation);
     }
 
@@ -92,7 +94,7 @@ final class Applier extends BaseStateMachine {
         this.events = events;
     }
 
-    /** Where the entries go. Called before Ratis starts. */
+    /** Sets the state machine that receives committed entries. Called before Ratis starts. */
     void machine(ReplicatedMachine to) {
         machine = to;
         SnapshotFiles.SnapshotInfo newest = files.newest();
@@ -111,7 +113,7 @@ final class Applier extends BaseStateMachine {
         getLifeCycle().startAndTransition(() -> {});
     }
 
-    /** The leader gives an entry its time and its seed. */
+    /** On the leader, stamps a proposed entry with the current time and a random seed. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
         ByteString content = request.getMessage().getContent();
@@ -135,7 +137,7 @@ final class Applier extends BaseStateMachine {
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
-    /** An entry of Ratis's own. */
+    /** Called by Ratis when one of its internal entries is committed. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         hand(LogEntryProto.newBuilder().setTerm(term).setIndex(index).build());
@@ -169,12 +171,12 @@ final class Applier extends BaseStateMachine {
     }
 
     static LogEntry toHuck(LogEntryProto entry, @Nullable Envelope envelope) {
-        // Replicated time does not go back, so 0 leaves it as it is.
+        // Replicated time never moves backwards, so a timestamp of 0 leaves it unchanged.
         byte[] payload = envelope != null && envelope.term() == entry.getTerm() ? envelope.payload() : Entries.noop(0);
         return new LogEntry(entry.getIndex() + 1, entry.getTerm(), payload);
     }
 
-    /** The machine has come this far. */
+    /** Records that the state machine has applied the log up to the given index. */
     synchronized void applied(long index) {
         applied = index;
         if (index >= handed.index()) {
@@ -184,9 +186,9 @@ final class Applier extends BaseStateMachine {
     }
 
     /**
-     * Gives the machine once more what follows an entry, after it was rebuilt.
+     * Passes the entries after the given index to the state machine again, after the state machine was rebuilt.
      *
-     * @throws IOException if the log does not reach back that far
+     * @throws IOException if the log no longer holds those entries
      */
     synchronized void handAgain(long after, RaftLog log) throws IOException {
         applied = after;
@@ -202,14 +204,17 @@ final class Applier extends BaseStateMachine {
         }
     }
 
-    /** Returns the last entry that the machine was given, and its term. */
+    /** Answers a read request with the index and term of the last entry that was passed to the state machine. */
     @Override
     public CompletableFuture<Message> query(Message request) {
         LogPosition last = handed;
         return CompletableFuture.completedFuture(Message.valueOf(last.index() + " " + last.term()));
     }
 
-    /** The only request that Ratis hands to a node without asking its cluster; it carries invitations. */
+    /**
+     * Handles invitations. They are sent as stale reads, the only requests that Ratis delivers to a node without
+     * consulting its cluster.
+     */
     @Override
     public CompletableFuture<Message> queryStale(Message request, long index) {
         String refusal =
@@ -219,7 +224,7 @@ final class Applier extends BaseStateMachine {
 
     // ---- snapshots
 
-    /** Ratis drops the log before a snapshot when it hears of it. */
+    /** Reports the newest snapshot to Ratis, which then purges the log entries that the snapshot covers. */
     @Override
     public long takeSnapshot() {
         SnapshotFiles.SnapshotInfo newest = files.newest();
@@ -241,7 +246,7 @@ final class Applier extends BaseStateMachine {
         getLifeCycle().transition(LifeCycle.State.PAUSED);
     }
 
-    /** Ratis has received a snapshot. */
+    /** Restores the state machine from a snapshot that Ratis has received from the leader. */
     @Override
     public void reinitialize() throws IOException {
         SnapshotFiles.SnapshotInfo received = snapshots.takeOver();
@@ -257,7 +262,7 @@ final class Applier extends BaseStateMachine {
         getLifeCycle().startAndTransition(() -> {});
     }
 
-    // ---- what else happens
+    // ---- other notifications from Ratis
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
@@ -274,7 +279,9 @@ final class Applier extends BaseStateMachine {
         events.failed(cause);
     }
 
-    /** Also called when the node stops; then this has no effect. */
+    /**
+     * Reports a failure if Ratis has stopped by itself. During a normal shutdown of the node the report has no effect.
+     */
     @Override
     public void notifyServerShutdown(RoleInfoProto role, boolean whole) {
         if (whole) {

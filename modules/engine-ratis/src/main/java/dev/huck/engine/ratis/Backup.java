@@ -18,18 +18,20 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Begins a cluster with a backup, whichever engine it is of. It becomes the node's first snapshot, of term 0, as Ratis counts terms
- * from the beginning again. Its index stays, because the machine may have given out numbers that follow from it.
+ * Starts a new cluster from a backup written by either engine. The backup becomes the node's first snapshot, with term
+ * 0, because Ratis restarts its count of terms. The snapshot keeps its index, because the state machine may have issued
+ * numbers derived from the index.
  */
 final class Backup {
     private Backup() {}
 
     /**
-     * Copies a backup.
+     * Copies a backup file into the snapshot folder of a new node.
      *
-     * @param path the file
-     * @param to the snapshots of a new node
-     * @param machines creates machines; one tries to read it, before anything is written
+     * @param path the backup file
+     * @param to the snapshot files of the new node
+     * @param machines creates state machines; one is used to check that the backup is readable before anything is
+     *     written
      */
     static void restore(Path path, SnapshotFiles to, Supplier<? extends Machine> machines) throws IOException {
         BackupSource source = new BackupSource(path);
@@ -38,7 +40,7 @@ final class Backup {
             SnapshotInfo info = backup.info();
             Machine machine = machines.get();
             source.tryMachine(backup, machine);
-            // This is the only time at which all members are known to understand a newer version of the commands.
+            // A restore is the only time at which all members are known to support a newer command version.
             Configuration old = info.configuration();
             int version = Math.max(old.machine(), machine.versions().newest());
             to.save(
@@ -56,11 +58,14 @@ final class Backup {
                 out.writeByte(in.readByte());
             }
         } catch (EOFException end) {
-            // A DataInput has no other way to tell its end.
+            // A DataInput signals its end only by this exception.
         }
     }
 
-    /** The command with which a cluster goes on after a backup; empty if this node's newest snapshot is none. */
+    /**
+     * Returns the first command to apply after a backup was restored; empty if this node's newest snapshot is not a
+     * restored backup.
+     */
     static Optional<Command> first(SnapshotFiles snapshots, Supplier<? extends Machine> machines) throws IOException {
         SnapshotInfo newest = snapshots.newest();
         if (newest == null || newest.position().term() != 0) {

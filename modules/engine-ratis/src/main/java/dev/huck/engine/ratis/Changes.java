@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds and removes members, and transfers leadership. Ratis's client for that waits for each answer, so this has a stage of
- * its own.
+ * Adds and removes members, and transfers leadership. Ratis's admin client blocks on each request, so this class has
+ * its own thread.
  */
 final class Changes {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
@@ -61,7 +61,7 @@ final class Changes {
         stage.close();
     }
 
-    /** Something that waits for answers. */
+    /** A call to Ratis that blocks until it is answered. */
     private interface Work<T> {
         T run() throws IOException;
     }
@@ -88,7 +88,7 @@ final class Changes {
         }
     }
 
-    /** Tries until the work succeeds or is refused, or the time to join is over. */
+    /** Retries a call until it succeeds, is refused, or the join timeout expires. */
     private <T> T patiently(Work<T> work) throws IOException {
         long end = System.nanoTime() + options.joinTimeout().toNanos();
         while (true) {
@@ -107,9 +107,9 @@ final class Changes {
     // ---- this node joins
 
     /**
-     * Joins the cluster of the members that the options name, unless this node belongs to it.
+     * Joins the cluster at the addresses given by {@code --join}, unless this node is already a member.
      *
-     * @param failed takes the error if nobody lets it in
+     * @param failed receives the error if the node can't join
      */
     void join(Consumer<Throwable> failed) {
         stage.execute(() -> {
@@ -129,7 +129,7 @@ final class Changes {
     private boolean isMember() {
         Map<MemberName, Boolean> members = learning(ratis.members());
         return members.containsKey(folder.name())
-                && members.containsValue(false); // A learner begins with itself, and no voter.
+                && members.containsValue(false); // A new learner's initial configuration holds only itself and no voter.
     }
 
     private boolean ask() throws IOException {
@@ -160,7 +160,10 @@ final class Changes {
         return learner ? Origin.LEARNER : Origin.JOINED;
     }
 
-    /** To Ratis, a node that has lost its directory is a stranger: it would become a member beside its former self. */
+    /**
+     * Refuses a node with a member's id or address but another store id. Ratis would treat a node that has lost its
+     * directory as a new node, and add it beside its old membership.
+     */
     private static void refuseNamesake(MemberName newcomer, Collection<MemberName> members) {
         for (MemberName member : members) {
             boolean sameId = member.id().equals(newcomer.id());
@@ -183,7 +186,7 @@ final class Changes {
             }
             RaftGroup group = group();
             Map<MemberName, Boolean> members = learning(group.getPeers());
-            // An invitation can't be taken back, so what needs none is tried first.
+            // An invitation can't be withdrawn, so the steps that need no invitation are validated first.
             change.steps().stream()
                     .filter(step -> NO_INVITATION.contains(step.kind()))
                     .forEach(step -> apply(step, new HashMap<>(members), group));
@@ -209,7 +212,10 @@ final class Changes {
         }
     }
 
-    /** Returns the name of the node at an address, once it has left its own cluster and waits to be added to this one. */
+    /**
+     * Invites the node at an address, and returns its member id once it has left its own cluster and is ready to be
+     * added.
+     */
     private MemberName invite(String address, boolean learner, RaftGroup group, Map<MemberName, Boolean> planned) {
         if (HostPort.parse(address).filter(HostPort::isComplete).isEmpty()) {
             throw new HuckException.Rejected("ERR invalid address '" + address + "': expected host:port");
@@ -220,8 +226,8 @@ final class Changes {
             return patiently(() -> {
                 GroupInfoReply there = ratis.describe(address);
                 MemberName name = MemberName.of(there.getRoleInfoProto().getSelf());
-                // Also those that this change removes: Ratis would take the answers from one address for those of two
-                // voters.
+                // Also check the members that this change removes: Ratis would count the responses from one address as
+                // those of two voters.
                 refuseNamesake(name, learning(group.getPeers()).keySet());
                 refuseNamesake(name, planned.keySet());
                 if (!there.getGroup().getGroupId().equals(group.getGroupId())) {
@@ -278,7 +284,7 @@ final class Changes {
         return RaftGroup.valueOf(id, ratis.members());
     }
 
-    /** Returns for each member whether it is a learner. */
+    /** Maps each member to whether it is a learner. */
     private static Map<MemberName, Boolean> learning(Collection<RaftPeer> peers) {
         Map<MemberName, Boolean> members = new HashMap<>();
         peers.forEach(peer -> members.put(MemberName.of(peer.getId()), peer.getStartupRole() == RaftPeerRole.LISTENER));
@@ -292,7 +298,10 @@ final class Changes {
                 .toList();
     }
 
-    /** Fails unless the members are still those of the group, so what was checked against them holds. */
+    /**
+     * Replaces the members by compare-and-set. The change fails if the members differ from those of the given group, so
+     * earlier checks against that group remain valid.
+     */
     private RaftClientReply set(RaftGroup group, Map<MemberName, Boolean> members) throws IOException {
         Map<MemberName, Boolean> before = learning(group.getPeers());
         SetConfigurationRequest.Arguments change = SetConfigurationRequest.Arguments.newBuilder()

@@ -5,15 +5,15 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * What Ratis has in an entry of its log: an entry of Huck, and before it who proposed it.
+ * The content of an entry in Ratis's log: a header that identifies the proposal, followed by a Huck log entry.
  *
- * @param run a random number of the run of a node
- * @param number of the proposal in that run
- * @param term the only term in which it counts; in another one the entry does nothing. So its node may propose it again in a
- *     later term once it has seen an entry of that
- * @param payload as in {@link dev.huck.raft.core.entry.Entries}
+ * @param run a random id of the proposing node's current process
+ * @param number the proposal's sequence number within that process
+ * @param term the only term in which the proposal is valid; committed in another term, the entry is a no-op. So the
+ *     proposing node may safely propose it again once it has seen an entry of a later term
+ * @param payload the Huck log entry, encoded by {@link dev.huck.raft.core.entry.Entries}
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // envelopes are never compared
 record Envelope(long run, long number, long term, byte[] payload) {
     private static final int HEADER = 24;
 

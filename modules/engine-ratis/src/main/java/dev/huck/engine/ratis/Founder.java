@@ -13,8 +13,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node that is started without {@code --join} creates a cluster, though an operator may be about to add it to another one. If
- * its own has never had a command or another member, it stops, and belongs to the other one when it is opened again. Any thread.
+ * Handles invitations to join another cluster. A node started without {@code --join} creates its own cluster, although
+ * an operator may be about to add it elsewhere. If its own cluster has never had a command or a second member, the
+ * invited node stops, and joins the inviting cluster at its next start. Thread-safe.
  */
 final class Founder {
     private final boolean mayStop;
@@ -25,7 +26,7 @@ final class Founder {
     private volatile boolean used;
     private volatile @Nullable Invitation accepted;
 
-    /** What a member of another cluster sends. */
+    /** A request from a member of another cluster that this node join that cluster. */
     record Invitation(UUID cluster, Origin as) {
         static Invitation parse(String text) {
             String[] words = text.split(" ");
@@ -47,14 +48,17 @@ final class Founder {
         this.stop = stop;
     }
 
-    /** Sees each entry before the machine does, so before any client has its reply. */
+    /**
+     * Marks the cluster as used if the entry shows use. Called before the state machine receives the entry, and so
+     * before any client has its reply.
+     */
     void committed(LogEntry entry) {
         if (!used && UnusedCluster.isUse(entry, folder.name().store())) {
             used = true;
         }
     }
 
-    /** The cluster has to stay for another reason than an entry. */
+    /** Marks the cluster as used for a reason other than a log entry, so that this node declines invitations. */
     void keep() {
         used = true;
     }
@@ -64,10 +68,12 @@ final class Founder {
     }
 
     /**
-     * Returns why this node declines; empty if the invitation is to be repeated until the node is back.
+     * Returns the reason why this node declines an invitation; empty if the sender should repeat the invitation until
+     * this node has restarted.
      *
-     * @param hasSeenItsLog whether all that was committed before this start has been {@link #committed} again
-     * @param members how many Ratis has, with those that are joining
+     * @param hasSeenItsLog whether all entries committed before this start have been replayed through
+     *     {@link #committed}
+     * @param members the number of members in Ratis, including joining nodes
      */
     String invited(Invitation invitation, boolean hasSeenItsLog, int members) {
         if (!mayStop || !isUnused() || members > 1) {
@@ -82,11 +88,14 @@ final class Founder {
         return "";
     }
 
-    /** Once Ratis has stopped: follows the invitation, unless a write has come in since. */
+    /**
+     * Switches the directory to the inviting cluster, unless a write has arrived since the invitation. Called after
+     * Ratis has stopped.
+     */
     void stopped() throws IOException {
         Invitation invitation = accepted;
         if (invitation != null && isUnused()) {
-            folder.belongsTo(null, Origin.JOINED); // So that a crash leaves no half of a log.
+            folder.belongsTo(null, Origin.JOINED); // Clear the cluster id first, so that a crash can't leave a partly deleted log in use.
             disk.deleteFolder(RatisServer.LOG);
             disk.forceFolder("");
             folder.belongsTo(invitation.cluster(), invitation.as());

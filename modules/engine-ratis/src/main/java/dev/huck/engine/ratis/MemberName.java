@@ -11,17 +11,22 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * What all members know of a member. It is its id in Ratis, as Ratis's configuration has no other place for it.
+ * A member's store id, client address and node id. All three are encoded in the Ratis peer id, because Ratis's
+ * configuration has no other field for them.
  *
- * @param store random id of its directory, so that a node that has lost its disk is another member
- * @param address host:port at which clients reach it
+ * @param store the random id of the member's data directory, so that a node that has lost its disk counts as a
+ *     different member
+ * @param address the host:port at which clients reach the member
  * @param id the node's id
  */
 record MemberName(long store, String address, String id) {
-    /** As between the ports of a Redis server and its cluster bus. */
+    /**
+     * The distance between the client port and Ratis's port; the same as between a Redis server's port and its cluster
+     * bus.
+     */
     private static final int APART = 10_000;
 
-    /** From here on, Linux takes ports for outgoing connections. */
+    /** The first port that Linux assigns to outgoing connections. */
     private static final int TEMPORARY = 32_768;
 
     static MemberName of(RaftPeerId peer) {
@@ -40,7 +45,10 @@ record MemberName(long store, String address, String id) {
                 URLDecoder.decode(parts[2], StandardCharsets.UTF_8));
     }
 
-    /** Ratis also uses it as a name in JMX, where a colon is not allowed. */
+    /**
+     * Returns the Ratis peer id. It is URL-encoded, because Ratis also uses it as a JMX name, which may not contain a
+     * colon.
+     */
     @Override
     public String toString() {
         return String.format(
@@ -63,7 +71,7 @@ record MemberName(long store, String address, String id) {
                 .build();
     }
 
-    /** Where Ratis listens if clients reach the node at an address. */
+    /** Returns the address at which Ratis listens on the node with the given client address. */
     static String ratisAddress(String address) {
         HostPort at = HostPort.parse(address)
                 .orElseThrow(() -> new IllegalArgumentException("'" + address + "' is not host:port"));

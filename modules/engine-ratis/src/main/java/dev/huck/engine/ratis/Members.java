@@ -23,7 +23,7 @@ import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.server.RaftServer.Division;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster as Ratis knows it, in the words of Huck. Any thread. */
+/** Implements Huck's cluster status and administration interface on top of Ratis. Thread-safe. */
 final class Members implements Cluster {
     private final Host host;
     private final NodeFolder folder;
@@ -38,7 +38,7 @@ final class Members implements Cluster {
         this.snapshots = snapshots;
     }
 
-    /** Wires the parts together, before Ratis starts. */
+    /** Supplies the components that are created after this object. Called before Ratis starts. */
     void serve(Parts all) {
         parts = all;
     }
@@ -51,7 +51,7 @@ final class Members implements Cluster {
         stopped = true;
     }
 
-    // ---- what there is
+    // ---- status
 
     @Override
     public NodeStatus status() {
@@ -66,7 +66,7 @@ final class Members implements Cluster {
                         .orElseGet(() -> outside(applied, covered));
     }
 
-    /** Of a node that does not take part in a cluster yet, or no longer does. */
+    /** Returns the status of a node that has not joined a cluster yet, or has left it. */
     private NodeStatus outside(long applied, long covered) {
         MemberName self = folder.name();
         Role role = stopped ? Role.SHUTDOWN : Role.FOLLOWER;
@@ -112,7 +112,10 @@ final class Members implements Cluster {
         };
     }
 
-    /** How far each member is, by store id. Of others, Ratis only tells what they know to be committed. */
+    /**
+     * Returns each member's log progress by store id: the applied index for this node, and the commit index for the
+     * others, as Ratis reports nothing else.
+     */
     private Map<Long, OptionalLong> progress(Division division, long applied) {
         Map<Long, OptionalLong> progress = new HashMap<>();
         for (CommitInfoProto info : division.getCommitInfos()) {
@@ -144,7 +147,9 @@ final class Members implements Cluster {
         return Reports.stats(status(), host, Map.of("engine", RatisEngine.NAME, "recovering", "no"));
     }
 
-    /** Only the leader knows who responds, so nobody is asked. */
+    /**
+     * Lists the members' states from local knowledge, without asking them. Only the leader knows which members respond.
+     */
     @Override
     public CompletionStage<List<Map.Entry<String, String>>> peers() {
         NodeStatus status = status();
@@ -160,7 +165,7 @@ final class Members implements Cluster {
                 .toList());
     }
 
-    // ---- what can be changed
+    // ---- administration
 
     @Override
     public CompletionStage<Void> changeMembers(MembershipChange change) {
@@ -174,7 +179,7 @@ final class Members implements Cluster {
 
     @Override
     public CompletionStage<Long> snapshot() {
-        set(parts).founder().keep(); // The file might appear after the cluster was given up.
+        set(parts).founder().keep(); // Otherwise the snapshot file might appear after the node has abandoned its cluster for another.
         return set(parts).snapshots().take();
     }
 

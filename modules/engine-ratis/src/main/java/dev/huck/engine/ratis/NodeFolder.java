@@ -20,13 +20,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's directory. Its file {@code engine} says in the first line which engine the directory belongs to; there other engines
- * look. Then it says who the node is, and which cluster it belongs to.
+ * The file {@code engine} in a node's directory. Its first line, which other engines read too, names the engine that
+ * owns the directory. The other lines hold the node's identity and its cluster.
  */
 final class NodeFolder {
     private static final String FILE = "engine";
 
-    /** How a node came to its cluster. */
+    /** How a node became a member of its cluster. */
     enum Origin {
         CREATED,
         JOINED,
@@ -50,16 +50,16 @@ final class NodeFolder {
             Path file = directory.resolve(FILE);
             return Files.exists(file) && read(file).get(0).equals(RatisEngine.NAME);
         } catch (IOException e) {
-            return false; // Opening it says what is wrong.
+            return false; // Opening the directory will report the error.
         }
     }
 
     /**
-     * Reads who the node is, or writes it at its first start.
+     * Reads the node's identity, or writes it at the node's first start.
      *
-     * @param directory the node's
-     * @param fresh who it is if nothing says so yet
-     * @throws HuckException.StartFailed if it is another engine's directory, or the node was at another address
+     * @param directory the node's directory
+     * @param fresh the identity to use if none is recorded yet
+     * @throws HuckException.StartFailed if the directory belongs to another engine, or the recorded address differs
      */
     static NodeFolder open(Path directory, MemberName fresh) throws IOException {
         Path file = directory.resolve(FILE);
@@ -74,7 +74,7 @@ final class NodeFolder {
             throw new HuckException.StartFailed("ERR " + file + " is not of the engine 'ratis', or damaged", null);
         }
         if (lines.get(2).equals("-")) {
-            return create(directory, fresh); // No cluster knows it yet: it may have been refused for its id or address.
+            return create(directory, fresh); // No cluster knows this node yet, so it may take a new identity: a cluster may have refused its id or address.
         }
         MemberName name = MemberName.parse(lines.get(1));
         Unsupported.refuse(
@@ -93,7 +93,10 @@ final class NodeFolder {
         return empty;
     }
 
-    /** Huck's own engine has no such file, as it was there first. */
+    /**
+     * Refuses a directory of the engine {@code raft}, which writes no {@code engine} file and is recognised by its
+     * other files.
+     */
     private static void refuseHucks(Path directory) {
         if (Stream.of("node", "log", "snapshots").anyMatch(name -> Files.exists(directory.resolve(name)))) {
             throw new HuckException.StartFailed(
@@ -108,7 +111,7 @@ final class NodeFolder {
         return lines.isEmpty() ? List.of("") : lines;
     }
 
-    /** Where everything else is: what Huck keeps, and in the folder {@code log} what Ratis keeps. */
+    /** Returns the folder with the node's data: Huck's files, and Ratis's files in the subfolder {@code log}. */
     static Path data(Path directory) {
         return directory.resolve(RatisEngine.NAME);
     }
@@ -117,7 +120,9 @@ final class NodeFolder {
         return name;
     }
 
-    /** @return null if the node has neither created nor found one */
+    /**
+     * @return the cluster's id; null if the node has neither created nor joined a cluster
+     */
     @Nullable
     UUID cluster() {
         return cluster;
@@ -128,9 +133,9 @@ final class NodeFolder {
     }
 
     /**
-     * The node belongs to a cluster. Durable on return.
+     * Records the cluster that this node belongs to. The record is durable on return.
      *
-     * @param id null for none: then the next start deletes all data
+     * @param id the cluster's id; null for no cluster, in which case the next start deletes all data
      */
     void belongsTo(@Nullable UUID id, Origin how) throws IOException {
         cluster = id;

@@ -3,7 +3,10 @@ package dev.huck.engine.ratis;
 import dev.huck.raft.core.contract.ReplicatedMachine;
 import dev.huck.raft.core.node.SnapshotPlan;
 
-/** What {@link Replication} and {@link Members} only get later, because the machine is created with those two. */
+/**
+ * The components that {@link Replication} and {@link Members} receive after their construction, because the state
+ * machine is created from those two objects.
+ */
 record Parts(
         ReplicatedMachine machine,
         RatisServer ratis,

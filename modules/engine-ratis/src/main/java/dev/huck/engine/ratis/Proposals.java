@@ -18,9 +18,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings this node's writes into the log, whichever node leads: many in one entry, and one entry after the other, so that they stay in
- * order. The log says what became of an entry. If it is there, its requests are answered; if there is an entry of a later term
- * instead, it will never be there, and is proposed again. Loop stage only, unless stated otherwise.
+ * Proposes this node's writes to whichever node leads. Many writes share an entry, and only one entry is in flight at a
+ * time, so the writes keep their order. The log decides a proposal's outcome: if its entry is committed, its requests
+ * are answered; if an entry of a later term is committed first, the proposal can never take effect and is proposed
+ * again. Runs only on the event-loop thread, unless stated otherwise.
  */
 final class Proposals {
     private static final int COMMANDS_AN_ENTRY = 1024;
@@ -39,24 +40,24 @@ final class Proposals {
     private final long requestNanos;
     private final long run;
     private final Deque<Waiting> waiting = new ArrayDeque<>();
-    /** Those in the log or on their way there, for the thread that applies. Thread-safe. */
+    /** The requests of proposals in flight, by proposal number, for Ratis's apply thread. Thread-safe. */
     private final Map<Long, Request[]> onTheWay = new ConcurrentHashMap<>();
 
     private long numbers;
     private @Nullable Proposal current;
     private boolean looking;
 
-    /** A request, and until when somebody has to take it. */
+    /** A write that has not been proposed yet, and the time at which it times out. */
     private record Waiting(Request request, long until) {}
 
-    /** An entry on its way to the log. */
+    /** A proposed entry that is not committed yet. */
     private static final class Proposal {
         final List<Request> requests;
         final byte[] payload;
         final long until;
         long number;
         long term;
-        /** Since when it has to be sent again; 0 while its leader may still answer. */
+        /** The time at which the last attempt to send failed; 0 while the leader may still answer. */
         long failedAt;
 
         Proposal(List<Request> requests, byte[] payload, long until) {
@@ -67,10 +68,8 @@ final class Proposals {
     }
 
     /**
-     * Creates the object.
-     *
-     * @param turns runs a task in a turn of the stage, at whose end {@link #send} is called
-     * @param requestNanos how long a request may take
+     * @param turns runs a task in an event-loop iteration, at the end of which {@link #send} is called
+     * @param requestNanos the request timeout
      */
     Proposals(
             Environment environment,
@@ -93,9 +92,9 @@ final class Proposals {
     }
 
     /**
-     * Proposes an entry of the node's own, which is not given up.
+     * Proposes an internal entry of this node, which never times out.
      *
-     * @return false if another one is on its way
+     * @return false if another proposal is in flight
      */
     boolean write(byte[] payload) {
         if (current != null) {
@@ -111,9 +110,9 @@ final class Proposals {
     }
 
     /**
-     * Sends the next entry if none is on its way.
+     * Proposes the next entry unless a proposal is in flight.
      *
-     * @param mayWrite whether clients' writes may go to the log yet
+     * @param mayWrite whether clients' writes may be proposed yet
      */
     void send(boolean mayWrite) {
         long now = environment.nanoTime();
@@ -166,7 +165,7 @@ final class Proposals {
         transmit(proposal);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // The log tells the outcome.
+    @SuppressWarnings("FutureReturnValueIgnored") // The outcome is learned from the log.
     private void transmit(Proposal proposal) {
         proposal.failedAt = 0;
         long number = proposal.number;
@@ -183,7 +182,10 @@ final class Proposals {
         });
     }
 
-    /** The same leader recognizes what it has had before, and another one's log does not count it. */
+    /**
+     * Sends a failed proposal again. That is safe: the same leader recognises the duplicate, and in another term the
+     * entry is a no-op.
+     */
     private void sendAgain(Proposal proposal, long now) {
         if (now - proposal.until > 0) {
             giveUp(proposal);
@@ -206,10 +208,10 @@ final class Proposals {
     }
 
     /**
-     * An entry is committed. The thread that applies calls this, in the order of the log.
+     * Matches a committed entry with this node's proposals. Called by Ratis's apply thread, in log order.
      *
-     * @param entry null if it is Ratis's own
-     * @return the requests that it carries; null if none of this node's clients
+     * @param entry the committed proposal; null for an internal entry of Ratis
+     * @return the requests of this node's clients that the entry carries; null if there are none
      */
     Request @Nullable [] committed(long term, @Nullable Envelope entry) {
         if (entry == null || entry.run() != run || entry.term() > term) {
@@ -221,7 +223,7 @@ final class Proposals {
             if (ended != null && ended.number == entry.number()) {
                 if (counts) {
                     current = null;
-                } else { // The leader changed while it was on its way.
+                } else { // The leader changed while the proposal was in flight.
                     onTheWay.remove(ended.number);
                     propose(ended);
                 }
@@ -230,7 +232,10 @@ final class Proposals {
         return counts ? onTheWay.remove(entry.number()) : null;
     }
 
-    /** The log has reached a later term: what was sent in an earlier one and is not there will never be. Any thread. */
+    /**
+     * Called when the log reaches a later term. An uncommitted proposal of an earlier term can never take effect, so it
+     * is proposed again. Thread-safe.
+     */
     void began(long term) {
         turns.accept(() -> {
             Proposal lost = current;
@@ -241,7 +246,10 @@ final class Proposals {
         });
     }
 
-    /** Entries were skipped, so nobody knows what became of what was on its way. Any thread. */
+    /**
+     * Called when a snapshot has replaced log entries. The proposal in flight fails with an unknown outcome.
+     * Thread-safe.
+     */
     void skipped() {
         turns.accept(() -> giveUp(current));
     }

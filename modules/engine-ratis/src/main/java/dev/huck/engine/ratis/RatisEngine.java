@@ -10,19 +10,22 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.apache.ratis.util.ExitUtils;
 
-/** The engine {@code ratis}: Apache Ratis replicates, and Huck serves the clients. */
+/** The engine {@code ratis}: Apache Ratis replicates the log, and Huck serves the clients. */
 public final class RatisEngine implements Engine {
     static final String NAME = "ratis";
-    /** A part of Ratis that logs in its own way what nobody wants to know. Held, or the level would be forgotten. */
+    /**
+     * The java.util.logging logger of Ratis's bundled libraries, which are noisy. A strong reference is kept, because
+     * garbage collection would reset the level.
+     */
     private static final Logger TALKATIVE = Logger.getLogger("org.apache.ratis.thirdparty");
 
     static {
         TALKATIVE.setLevel(Level.WARNING);
-        // It would end the whole process if its port is taken.
+        // Otherwise Ratis would exit the whole process if its port is in use.
         ExitUtils.disableSystemExit();
     }
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Public so that {@link java.util.ServiceLoader} can create the engine. */
     public RatisEngine() {}
 
     @Override

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running node whose log is Ratis's: opens and closes it. */
+/** A running node that replicates with Ratis. Creates, starts and stops the node's components. */
 final class RatisNode extends ServingNode {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     private static final long LOOK_NANOS = 10_000_000L;
@@ -49,7 +49,7 @@ final class RatisNode extends ServingNode {
     private final ReplicatedMachine machine;
     private final Founder founder;
     private final AtomicBoolean closing = new AtomicBoolean();
-    /** Whether this node was the last leader. Only used by {@link #elected}. */
+    /** Whether this node was the most recent leader. Used only by {@link #elected}. */
     private boolean led;
 
     static RatisNode open(Options options, Supplier<? extends Machine> machines) {
@@ -92,7 +92,7 @@ final class RatisNode extends ServingNode {
                 directory, new MemberName(store, address, options.id().orElse(address)));
         boolean isNew = folder.cluster() == null;
         if (isNew) {
-            // What is there is of a start that was interrupted.
+            // Any existing data was left by an interrupted first start.
             environment.disk().deleteFolder(RatisServer.LOG);
             environment.disk().deleteFolder("snapshots");
         }
@@ -149,8 +149,8 @@ final class RatisNode extends ServingNode {
         }
     }
 
-    /** If this node led before and does not forward, its clients are sent after the new leader. */
-    @SuppressWarnings("FutureReturnValueIgnored") // Nothing waits until they have gone.
+    /** If this node has lost leadership and does not forward commands, redirects its clients to the new leader. */
+    @SuppressWarnings("FutureReturnValueIgnored") // No caller waits for the clients to move.
     private void elected(String leader) {
         boolean replaced = led && !leader.equals(address());
         led = leader.equals(address());
@@ -177,7 +177,7 @@ final class RatisNode extends ServingNode {
         return members;
     }
 
-    /** A node of Huck's own engine has a wrong address. */
+    /** Ignores a peer frame. Only a node of Huck's own engine that was given a wrong address sends such frames here. */
     @Override
     public void received(byte[] frame) {
         LOG.debug("a node with another engine has sent something here");
@@ -193,7 +193,7 @@ final class RatisNode extends ServingNode {
         return folder.name().address();
     }
 
-    // ---- the end
+    // ---- shutdown
 
     @Override
     public CompletionStage<Void> shutdown() {
@@ -210,7 +210,8 @@ final class RatisNode extends ServingNode {
     }
 
     private void end(@Nullable HuckException problem) {
-        // Everything else is a stage that ends here, or must not wait. Made first, as there may be no memory for it.
+        // Shutdown needs its own thread, as all other threads are stopped by it or must not block. Create the thread
+        // before setting the flag, as memory may be exhausted.
         Thread closer = new Thread(() -> finish(problem, this::stop), "huck-closing-" + options.address());
         if (closing.compareAndSet(false, true)) {
             closer.start();
@@ -243,7 +244,10 @@ final class RatisNode extends ServingNode {
         options.listener().ifPresent(listener -> listener.ended(Optional.ofNullable(problem)));
     }
 
-    /** Waits, each for a short time: until another node leads, until clients have moved, and until all commands are answered. */
+    /**
+     * Waits, each time with a short timeout, until another node leads, until the clients have moved, and until all
+     * commands are answered.
+     */
     private void leave() {
         try {
             if (ratis.successor() != null) {

@@ -48,21 +48,21 @@ import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
-/** Ratis in this process, and the way to that of other members. Thread-safe. */
+/** The Ratis server in this process, and the clients that reach the Ratis servers of other nodes. Thread-safe. */
 final class RatisServer implements AutoCloseable {
     /** The folder of Ratis's own files. */
     static final String LOG = "log";
 
     private static final int ADMIN_ATTEMPTS = 100;
     private static final int STRANGER_ATTEMPTS = 5;
-    /** For a node of which only the address is known. */
+    /** A placeholder peer id for a node of which only the address is known. */
     private static final RaftPeerId ANY = RaftPeerId.valueOf("any");
 
     private final RaftPeerId self;
     private final RaftProperties properties;
     /**
-     * The members until there is a configuration in the log. A learner has to start as one: else it stands for election when the
-     * leader is gone, and Ratis stops it for that.
+     * The members until the log holds a configuration. A learner must start as a learner: otherwise it starts an
+     * election when the leader is gone, and Ratis then shuts it down.
      */
     private final List<RaftPeer> first;
 
@@ -74,10 +74,10 @@ final class RatisServer implements AutoCloseable {
     private volatile @Nullable RaftGroupId group;
 
     /**
-     * Creates the server, not started.
+     * Creates the server without starting it.
      *
-     * @param folder says who the node is, and which cluster it belongs to
-     * @param machine applies what is committed
+     * @param folder holds the node's identity and its cluster
+     * @param machine applies committed entries
      */
     RatisServer(NodeFolder folder, Options options, String listen, Path data, StateMachine machine) throws IOException {
         self = folder.name().peerId();
@@ -115,7 +115,7 @@ final class RatisServer implements AutoCloseable {
         }
     }
 
-    /** Takes part in a cluster from now on, of which this node knows nothing yet. */
+    /** Adds this node to the Ratis group of a cluster whose members it does not know yet. */
     void enter(UUID cluster) throws IOException {
         RaftGroupId id = RaftGroupId.valueOf(cluster);
         RaftClientReply reply = server.groupManagement(GroupManagementRequest.newAdd(
@@ -126,11 +126,14 @@ final class RatisServer implements AutoCloseable {
         group = id;
     }
 
-    /** This node's part of the cluster; empty before it belongs to one, and once Ratis has stopped. */
+    /**
+     * Returns this node's Ratis division, its replica of the group; empty before the node has a cluster, and after
+     * Ratis has stopped.
+     */
     Optional<Division> division() {
         RaftGroupId id = group;
         try {
-            // It ends once this node is removed.
+            // Ratis closes the division when this node is removed from the cluster.
             return id == null
                     ? Optional.empty()
                     : Optional.of(server.getDivision(id))
@@ -141,8 +144,8 @@ final class RatisServer implements AutoCloseable {
     }
 
     /**
-     * Reads from this node's part of the cluster; empty if there is none, or no answer at the moment. Ratis checks that its state
-     * is consistent without holding a lock: it throws if the term ends, or the log is closed, while it is asked.
+     * Reads a value from this node's Ratis division; empty if there is no division or the read fails. Ratis checks its
+     * state for consistency without a lock, so it throws if the term ends or the log is closed during the read.
      */
     <T> Optional<T> ask(Function<Division, T> question) {
         try {
@@ -153,7 +156,10 @@ final class RatisServer implements AutoCloseable {
         }
     }
 
-    /** Not {@link Division#getGroup}, which throws while a learner is being promoted: it has that one twice. */
+    /**
+     * Returns the members. Avoids {@link Division#getGroup}, which throws while a learner is being promoted because it
+     * finds that member twice.
+     */
     List<RaftPeer> members() {
         return ask(Division::getRaftConf).stream()
                 .flatMap(all ->
@@ -167,7 +173,7 @@ final class RatisServer implements AutoCloseable {
         return Math.max(members().size(), followers().size() + 1);
     }
 
-    /** The member that leads, as far as this node knows. */
+    /** Returns the current leader as far as this node knows; null if no leader is known. */
     @Nullable
     RaftPeerId leader() {
         return division().map(division -> division.getInfo().getLeaderId()).orElse(null);
@@ -177,7 +183,7 @@ final class RatisServer implements AutoCloseable {
         return division().map(division -> division.getInfo().isLeader()).orElse(false);
     }
 
-    /** Whether this node leads and has applied what earlier leaders have committed. */
+    /** Whether this node is the leader and has applied all entries that earlier leaders committed. */
     boolean leads() {
         return division().map(division -> division.getInfo().isLeaderReady()).orElse(false);
     }
@@ -186,7 +192,7 @@ final class RatisServer implements AutoCloseable {
         return division().map(division -> division.getInfo().getCurrentTerm()).orElse(0L);
     }
 
-    /** The nodes to which this one sends its log, and whether each has answered within an election timeout. */
+    /** Returns the nodes to which this leader replicates, and whether each has responded within an election timeout. */
     Map<MemberName, Boolean> followers() {
         Map<MemberName, Boolean> answers = new HashMap<>();
         ask(own -> own.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList())
@@ -196,7 +202,10 @@ final class RatisServer implements AutoCloseable {
         return answers;
     }
 
-    /** Another voter that answers; null if there is none, or this node does not lead. */
+    /**
+     * Returns another voter that responds and could take over leadership; null if there is none, or this node is not
+     * the leader.
+     */
     @Nullable
     RaftPeerId successor() {
         Map<MemberName, Boolean> answers = followers();
@@ -208,18 +217,21 @@ final class RatisServer implements AutoCloseable {
                 .orElse(null);
     }
 
-    /** If this node leads, ends its term: in favour of a voter that answers, or else by an election. */
+    /**
+     * If this node is the leader, ends its term: transfers leadership to a responsive voter, or else causes an
+     * election.
+     */
     void handOver() throws IOException {
         server.transferLeadership(new TransferLeadershipRequest(
                 client, self, group, calls.incrementAndGet(), successor(), silenceMillis));
     }
 
     /**
-     * Proposes an entry to the leader. If nothing comes of it, the entry may be in the log all the same.
+     * Proposes an entry to the leader. Even if the call fails, the entry may have reached the log.
      *
-     * @param number the same for each attempt with the same leader, who then takes only one
+     * @param number the call id; retries with the same leader reuse it, so that the leader appends the entry only once
      */
-    @SuppressWarnings("FutureReturnValueIgnored") // of the read, which is for its effect
+    @SuppressWarnings("FutureReturnValueIgnored") // the read is sent only for its side effect
     CompletableFuture<RaftClientReply> write(long number, Envelope entry) {
         Division division = division().orElse(null);
         RaftPeerId leader = leader();
@@ -237,12 +249,15 @@ final class RatisServer implements AutoCloseable {
             if (failure != null) {
                 others.handleException(leader, failure, true);
             } else {
-                read(); // Else this node would hear with the next heartbeat only that the entry is committed.
+                read(); // Without this read, this node would learn only from the next heartbeat that the entry is committed.
             }
         });
     }
 
-    /** Asks the leader how far the log is. The reply comes once this node has handed over all entries up to there. */
+    /**
+     * Requests the leader's commit index (ReadIndex). The reply arrives once this node has passed all entries up to
+     * that index to the state machine.
+     */
     CompletableFuture<RaftClientReply> read() {
         Division division = division().orElse(null);
         return division == null
@@ -264,7 +279,10 @@ final class RatisServer implements AutoCloseable {
                 .setType(type);
     }
 
-    /** Through the server itself the caller would wait for another thread. */
+    /**
+     * Submits a request directly to the division, because a call through the server would make the caller wait for
+     * another thread.
+     */
     private static CompletableFuture<RaftClientReply> submit(Division division, RaftClientRequest request) {
         try {
             return ((RaftClientAsynchronousProtocol) division).submitClientRequestAsync(request);
@@ -273,12 +291,12 @@ final class RatisServer implements AutoCloseable {
         }
     }
 
-    /** The last entry that is in the log, by the machine's numbers. */
+    /** Returns the index of the last log entry in Huck's numbering, which is one higher than Ratis's. */
     long lastIndex() {
         return ask(division -> division.getRaftLog().getNextIndex()).orElse(0L);
     }
 
-    /** Asks the Ratis of a node who it is, which cluster it belongs to, and who else does. */
+    /** Asks the Ratis server of the node at an address for its identity, its cluster and that cluster's members. */
     GroupInfoReply describe(String address) throws IOException {
         try (RaftClient there = stranger(RaftGroupId.randomId(), address)) {
             GroupManagementApi groups = there.getGroupManagementApi(ANY);
@@ -287,11 +305,13 @@ final class RatisServer implements AutoCloseable {
                     .orElseThrow(() -> new IOException(address + " belongs to no cluster")));
         } catch (StatusRuntimeException e) {
             throw new IOException(
-                    address + " does not answer: " + e.getMessage(), e); // Other calls convert it themselves.
+                    address + " does not answer: " + e.getMessage(), e); // Ratis's other calls convert this gRPC exception themselves.
         }
     }
 
-    /** Invites a node that belongs to a cluster; returns what {@link Founder#invited} does there. */
+    /**
+     * Sends an invitation to a node of another cluster, and returns the result of {@link Founder#invited} on that node.
+     */
     String invite(String address, RaftGroupId its, Founder.Invitation invitation) throws IOException {
         try (RaftClient there = stranger(its, address)) {
             RaftClientReply reply = there.io().sendStaleRead(Message.valueOf(invitation.toString()), 0, ANY);

@@ -14,12 +14,17 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** A node's options in the words of Ratis. */
+/** Translates a node's options into Ratis properties. */
 final class RatisSettings {
     private static final long MEGABYTE = 1 << 20;
-    /** Ratis has a buffer for the longest entry that there may be, outside of the heap. */
+    /**
+     * The maximum command size. It is limited because Ratis allocates an off-heap buffer for the largest possible
+     * entry.
+     */
     static final int LONGEST_COMMAND = 16 << 20;
-    /** What a command may have around it in an entry, with others that share it. */
+    /**
+     * The space that an entry needs beyond its largest command, for headers and for other commands in the same entry.
+     */
     private static final long AROUND = 4 * MEGABYTE;
 
     private static final int OUTSTANDING_APPENDS = 128;
@@ -35,26 +40,29 @@ final class RatisSettings {
         GrpcConfigKeys.Server.setPort(properties, MemberName.ratisPort(at.port()));
         elections(options, properties);
         sizes(options, properties);
-        // Without this, the leader answers reads though another may have taken over.
+        // Without this option, a deposed leader could answer reads with stale data.
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setTimeout(properties, of(options.requestTimeout()));
-        // A proposal is sent again for as long as a request may take, and must be recognized.
+        // A proposal is retried until the request timeout, and the retry cache must recognise it for that long.
         RaftServerConfigKeys.RetryCache.setExpiryTime(
                 properties, of(options.requestTimeout().multipliedBy(6).plusSeconds(60)));
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, options.durability() == Durability.LOW);
-        // Otherwise each entry is followed by another one that says it was committed.
+        // Otherwise Ratis follows each entry with a metadata entry that records the commit.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-        // A member that is gone for long gets a snapshot; the log must not grow until it is back.
+        // Purge the log even if a member is down; that member gets a snapshot when it returns.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
-        // Ratis asks after each entry, and gets an answer once there is a new snapshot.
+        // Ratis asks for a snapshot after each entry, and receives an index only when a new snapshot exists.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, 1);
         RaftClientConfigKeys.Rpc.setRequestTimeout(properties, of(options.requestTimeout()));
         return properties;
     }
 
-    /** For proposals: a leader that does not answer may have been replaced, or have missed one. */
+    /**
+     * Returns properties with a short RPC timeout, for proposals: a leader that does not answer may have been replaced,
+     * or may have missed the proposal.
+     */
     static RaftProperties impatient(RaftProperties properties, Options options) {
         RaftProperties impatient = new RaftProperties(properties);
         RaftClientConfigKeys.Rpc.setRequestTimeout(
@@ -69,11 +77,11 @@ final class RatisSettings {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, of(options.electionTimeoutMax()));
         // By default Ratis closes itself for good after a pause of a minute, as when a virtual machine is moved.
         RaftServerConfigKeys.setCloseThreshold(properties, of(Duration.ofDays(365)));
-        // By default 8: then a leader with many commands sends heartbeats in place of entries.
+        // With the default of 8, a busy leader sends heartbeats instead of entries.
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, OUTSTANDING_APPENDS);
         // By default a leader waits for a millisecond between appends.
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
-        // By default a member that has been away for some seconds is called every 5 s.
+        // By default the leader retries only every 5 s to reach a member that has been down for some seconds.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "10ms,10, 200ms,1000000000");
     }
 

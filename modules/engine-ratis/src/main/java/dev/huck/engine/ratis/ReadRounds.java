@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import org.apache.ratis.protocol.Message;
 
 /**
- * Confirms with the leader that this node is up to date, for all reads that have arrived since the last such question. Loop stage
- * only.
+ * Confirms with the leader that this node is up to date, with one ReadIndex request for all reads that have arrived
+ * since the previous request. Runs only on the event-loop thread.
  */
 final class ReadRounds {
     private static final long RETRY_NANOS = 20_000_000L;
@@ -25,7 +25,7 @@ final class ReadRounds {
     private final long requestNanos;
     private final long answerNanos;
     private List<Waiting> waiting = new ArrayList<>();
-    /** Whether somebody wants to know how fresh the state is. */
+    /** Whether the state machine has asked how up to date its state is. */
     private boolean refreshing;
 
     private long round;
@@ -62,8 +62,8 @@ final class ReadRounds {
         return waiting.isEmpty() && !underWay;
     }
 
-    /** Asks, unless a question is under way. */
-    @SuppressWarnings("FutureReturnValueIgnored") // What follows is in what it runs.
+    /** Sends a ReadIndex request, unless one is in flight. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles the result.
     void send() {
         if (underWay || (waiting.isEmpty() && !refreshing)) {
             return;
@@ -78,7 +78,7 @@ final class ReadRounds {
         ratis.read()
                 .whenComplete((reply, failure) -> turns.accept(() -> {
                     if (number != round || !underWay) {
-                        return; // It took so long that these have asked again.
+                        return; // This round has timed out, and its reads were queued again.
                     }
                     long index = failure == null && reply.isSuccess() ? confirmed(reply.getMessage()) : 0;
                     if (index > 0) {
@@ -95,8 +95,9 @@ final class ReadRounds {
     }
 
     /**
-     * The index from which on reads may run, if this node has an entry of the current term; else 0. A leader that is the only voter
-     * answers even before it knows what was committed in earlier terms (Ratis 3.3.0), and what it then names may be too old.
+     * Returns the index that reads must wait for, or 0 if this node has no entry of the current term yet. In Ratis
+     * 3.3.0 a leader that is the only voter answers before it knows which entries earlier terms committed, so its index
+     * may be too low.
      */
     private long confirmed(Message last) {
         String[] position = last.getContent().toStringUtf8().split(" ");

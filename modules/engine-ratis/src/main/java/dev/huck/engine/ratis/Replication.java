@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Replicates the machine with Ratis: the seam's lower side. Its own stage does the work that is not Ratis's. */
+/**
+ * Implements the {@code Replicator} interface with Ratis. Proposals and reads are batched on this class's own
+ * event-loop thread.
+ */
 final class Replication implements Replicator, Applier.Events {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     private static final int TASKS_A_TURN = 4096;
@@ -38,18 +41,18 @@ final class Replication implements Replicator, Applier.Events {
     private @Nullable Parts parts;
     private @Nullable Proposals proposals;
     private @Nullable ReadRounds reads;
-    /** What comes before everything else in a cluster that begins with a backup; null for none. */
+    /** The first command of a cluster that was restored from a backup; null if there is none. */
     private @Nullable Command afterBackup;
-    /** Whether the members, or what they have agreed on, may have to be written. */
+    /** Whether the leader may have to write a new configuration entry. */
     private boolean unsettled;
-    /** The thread that applies: the term of the last entry. */
+    /** The term of the last committed entry. Used only by Ratis's apply thread. */
     private long lastTerm;
 
     /**
-     * Creates the object, which does nothing before {@link #serve}.
+     * Creates a replicator that does nothing until {@link #serve} is called.
      *
-     * @param failed takes the error that ends the node; any thread
-     * @param elected takes the address of each new leader, on this stage
+     * @param failed receives the error that stops the node; may be called on any thread
+     * @param elected receives the address of each new leader, on the event-loop thread
      */
     Replication(Environment environment, Options options, Consumer<Throwable> failed, Consumer<String> elected) {
         this.elected = elected;
@@ -60,7 +63,7 @@ final class Replication implements Replicator, Applier.Events {
         this.inbox = new Mailbox<>(stage, TASKS_A_TURN, this::turn);
     }
 
-    /** Wires the parts together, before Ratis starts. */
+    /** Supplies the components that are created after this object. Called before Ratis starts. */
     void serve(Parts all, @Nullable Command first) {
         long request = options.requestTimeout().toNanos();
         long answer = options.electionTimeoutMax().toNanos();
@@ -70,7 +73,7 @@ final class Replication implements Replicator, Applier.Events {
         reads = new ReadRounds(environment, stage, inbox::post, all.ratis(), all.machine(), request, answer);
     }
 
-    /** A part that is there once the node is wired together. */
+    /** Returns a component that is null until the node is wired together; throws if it is still null. */
     static <T> T set(@Nullable T part) {
         return Objects.requireNonNull(part, "not started");
     }
@@ -84,7 +87,7 @@ final class Replication implements Replicator, Applier.Events {
         set(reads).send();
     }
 
-    // ---- what clients need
+    // ---- clients' requests
 
     @Override
     public void submit(List<? extends Request> requests) {
@@ -102,7 +105,7 @@ final class Replication implements Replicator, Applier.Events {
         });
     }
 
-    /** The leader's address, if this node sends clients there; else null. */
+    /** Returns the leader's address if this node redirects clients there; otherwise null. */
     private @Nullable String elsewhere() {
         RatisServer server = set(parts).ratis();
         RaftPeerId leader = options.forward() ? null : server.leader();
@@ -126,7 +129,7 @@ final class Replication implements Replicator, Applier.Events {
         return parts != null && parts.ratis().leader() != null;
     }
 
-    /** No read is ever admitted by a lease. */
+    /** Always true, because this engine never admits a read under a leader lease. */
     @Override
     public boolean leaseValid(long term) {
         return true;
@@ -142,7 +145,7 @@ final class Replication implements Replicator, Applier.Events {
         return options.electionTimeoutMin().toNanos();
     }
 
-    // ---- what the machine reports
+    // ---- reports from the state machine
 
     @Override
     public void applied(long index) {
@@ -179,7 +182,7 @@ final class Replication implements Replicator, Applier.Events {
         set(parts).snapshots().abandoned(reason);
     }
 
-    // ---- what is in the log
+    // ---- events of the log
 
     @Override
     public Request @Nullable [] committed(LogEntry entry, @Nullable Envelope proposed) {
@@ -210,13 +213,13 @@ final class Replication implements Replicator, Applier.Events {
         inbox.post(() -> unsettled = true);
     }
 
-    /** If this node leads, writes what the members have agreed on, unless that is in the log. */
+    /** On the leader, writes a configuration entry if the members or settings differ from those in the log. */
     private void settle() {
         RatisServer server = set(parts).ratis();
         Agreed agreed = set(parts).agreed();
         RaftConfiguration members = server.ask(Division::getRaftConf).orElse(null);
         if (members == null || !server.leads()) {
-            // It may be about to.
+            // This node may be a new leader that is not ready yet; then try again later.
             unsettled = server.isLeader();
         } else if (afterBackup != null && !agreed.isMember()) {
             if (set(proposals).write(Entries.commands(0, 0, List.of(afterBackup)))) {
@@ -250,14 +253,14 @@ final class Replication implements Replicator, Applier.Events {
                 .invited(invitation, leads(), set(parts).ratis().size());
     }
 
-    /** Writes an entry without content, unless another one is on its way. Any thread. */
+    /** Proposes a no-op entry, unless another proposal is in flight. Thread-safe. */
     void writeEmptyEntry() {
         inbox.post(() -> set(proposals).write(Entries.noop(0)));
     }
 
-    // ---- the end
+    // ---- shutdown
 
-    /** Whether no client's command is on its way. Any thread, roughly. */
+    /** Whether no client's command is in progress. May be called on any thread, but is approximate there. */
     boolean isIdle() {
         return set(proposals).isIdle() && set(reads).isIdle();
     }

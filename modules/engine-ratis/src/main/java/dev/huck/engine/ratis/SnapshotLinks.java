@@ -21,21 +21,19 @@ import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows Ratis the machine's snapshots, which it sends to members that lack entries. It sends and receives files in a folder of
- * its own, so there the newest snapshot has a second name.
+ * Exposes the state machine's snapshots to Ratis, which sends them to lagging members. Ratis sends and receives files
+ * only in its own folder, so the newest snapshot is hard-linked into that folder.
  */
 final class SnapshotLinks implements StateMachineStorage {
     private final SnapshotFiles snapshots;
     private final Path data;
     private @Nullable Path folder;
-    /** The newest one when older ones were deleted. */
+    /** The position of the newest snapshot at the last cleanup. */
     private @Nullable LogPosition cleaned;
 
     /**
-     * Creates the object.
-     *
-     * @param snapshots the machine's
-     * @param data the folder in which their names are
+     * @param snapshots the state machine's snapshot files
+     * @param data the folder against which the snapshots' file names are resolved
      */
     SnapshotLinks(SnapshotFiles snapshots, Path data) {
         this.snapshots = snapshots;
@@ -47,7 +45,7 @@ final class SnapshotLinks implements StateMachineStorage {
         folder = storage.getStorageDir().getStateMachineDir().toPath();
     }
 
-    /** Entries have numbers from 1 on for the machine, and from 0 on for Ratis. */
+    /** Converts a log position: Huck numbers entries from 1, and Ratis from 0. */
     static TermIndex toRatis(LogPosition position) {
         return TermIndex.valueOf(position.term(), position.index() - 1);
     }
@@ -75,14 +73,14 @@ final class SnapshotLinks implements StateMachineStorage {
         try {
             Files.createLink(link, file);
         } catch (IOException | UnsupportedOperationException e) {
-            Files.copy(file, link); // Not every file system has links.
+            Files.copy(file, link); // Not every file system supports hard links.
         }
     }
 
     /**
-     * Takes a snapshot over that Ratis has received.
+     * Copies a snapshot that Ratis has received into the state machine's snapshot files.
      *
-     * @return the copy
+     * @return the description of the copied snapshot
      */
     synchronized SnapshotFiles.SnapshotInfo takeOver() throws IOException {
         try (Stream<Path> received = Files.list(folder)) {
@@ -95,7 +93,7 @@ final class SnapshotLinks implements StateMachineStorage {
         }
     }
 
-    /** Deletes the names of those that Ratis needs no more. */
+    /** Deletes the links to all snapshots but the newest from Ratis's folder. */
     @Override
     public synchronized void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
         SnapshotFiles.SnapshotInfo newest = snapshots.newest();

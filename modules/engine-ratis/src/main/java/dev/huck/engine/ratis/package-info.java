@@ -1,6 +1,6 @@
 /**
- * Apache Ratis as the engine: its log, elections and snapshots below the seam {@code dev.huck.raft.core.contract}, Huck's machine and
- * clients above it.
+ * An engine based on Apache Ratis. Ratis provides the log, elections and snapshot transfer behind the interfaces of
+ * {@code dev.huck.raft.core.contract}; Huck provides the state machine and serves the clients.
  */
 @org.jspecify.annotations.NullMarked
 package dev.huck.engine.ratis;

@@ -22,13 +22,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups that are restored by another program than the one that wrote them. */
+/** Restores backups with a program other than the one that wrote them. */
 @Tag("long")
 class BackupTest {
     @TempDir
     Path folder;
 
-    /** Answers each write with the version of the commands that is in use. */
+    /** A state machine that answers each write with the command version in use. */
     private record Versioned(int newest) implements Machine {
         @Override
         public void command(Applier applier, Command command) {
@@ -55,7 +55,7 @@ class BackupTest {
         return Nodes.options(folder.resolve(directory));
     }
 
-    /** Runs a node, and takes a snapshot. */
+    /** Runs a node, takes a snapshot, and returns the command version that the node used. */
     private static long versionInUse(Options options, int newest) {
         try (Node node = Node.open(options, () -> new Versioned(newest));
                 Client client = node.client()) {

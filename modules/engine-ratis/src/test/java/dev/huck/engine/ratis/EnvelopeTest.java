@@ -11,7 +11,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.junit.jupiter.api.Test;
 
-/** What the machine gets of an entry in Ratis's log. */
+/** Checks how an entry of Ratis's log is converted for the state machine. */
 class EnvelopeTest {
     private static final byte[] PAYLOAD = Entries.commands(1, 2, List.of(Command.of("add")));
 
@@ -33,7 +33,7 @@ class EnvelopeTest {
         assertArrayEquals(PAYLOAD, entry.payload());
     }
 
-    /** Its node has proposed it again by then, so it would be executed twice. */
+    /** The proposing node has already proposed the entry again, so its commands would otherwise run twice. */
     @Test
     void whatALaterLeaderTookUpDoesNothing() {
         LogEntry entry = committed(5, 4);

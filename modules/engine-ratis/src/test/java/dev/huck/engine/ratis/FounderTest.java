@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The moments at which an invitation could cost a node its data. */
+/** Checks the races in which an invitation to another cluster could make a node lose its data. */
 class FounderTest {
     private static final MemberName NAME = new MemberName(1, "127.0.0.1:7481", "a");
     private static final UUID OWN = new UUID(1, 1);

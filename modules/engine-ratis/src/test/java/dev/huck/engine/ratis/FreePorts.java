@@ -8,9 +8,12 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Ports for nodes whose Ratis needs one, too. */
+/** Finds free client ports whose corresponding Ratis port is free too. */
 final class FreePorts {
-    /** Ratis's ports, held for UDP as {@link Ports} holds its own, so that no other test is given one of them. */
+    /**
+     * UDP sockets that reserve the Ratis ports, as {@link Ports} reserves its own, so that no other test is given the
+     * same port.
+     */
     private static final List<DatagramSocket> RESERVED = new ArrayList<>();
 
     private FreePorts() {}

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that ask to join, or that an operator adds. */
+/** Tests nodes that ask to join a cluster, and nodes that an operator adds. */
 @Tag("long")
 class JoinTest {
     @TempDir
@@ -39,7 +39,7 @@ class JoinTest {
     @Test
     void nodeThatHasLostItsDiskJoinsOnlyAfterItsFormerSelfIsRemoved() throws Exception {
         try (Node first = member(options("a", "a"))) {
-            // A learner, so that the first node has a majority without it.
+            // The second node is a learner, so that the first node keeps a majority without it.
             Options.Builder lost = options("b", "lost").join(first.address()).learner(true);
             member(lost).close();
             Options.Builder again = lost.directory(folder.resolve("empty"));
@@ -59,7 +59,7 @@ class JoinTest {
         try (Node first = member(options("a", "a"));
                 Node learner = member(options("b", "b").join(first.address()).learner(true))) {
             assertRefused("id a", "a", options("a", "c").join(learner.address()));
-            String nobody = "127.0.0.1:" + FreePorts.next(); // The next address is tried.
+            String nobody = "127.0.0.1:" + FreePorts.next(); // The first address does not answer, so the node tries the second.
             try (Node third = member(options("c", "c").join(nobody + "," + learner.address()))) {
                 assertEquals(List.of("a", "b", "c"), ids(third));
                 assertEquals(2, voters(third));
@@ -100,7 +100,7 @@ class JoinTest {
         }
     }
 
-    /** Opens a node again when it is invited, as a server does. */
+    /** Adds a node to a cluster, and reopens the node when the invitation stops it, as a server does. */
     private static Node added(
             Node at, Options options, BiFunction<MembershipChange.Builder, String, MembershipChange.Builder> step)
             throws Exception {
@@ -126,7 +126,7 @@ class JoinTest {
                 Node embedded =
                         Node.open(options("d", "d").joinsIfInvited(false).build(), Counter::machine)) {
             member(used).close();
-            try (Node again = Node.open(used.build(), Counter::machine)) { // It has yet to find that write in its log.
+            try (Node again = Node.open(used.build(), Counter::machine)) { // The restarted node has not yet replayed that write from its log.
                 assertRejected("belongs to another cluster, and keeps its data", first, add(again.address()));
                 assertEquals(1, ask(again, "count"));
             }
@@ -142,7 +142,7 @@ class JoinTest {
         String nobody = "127.0.0.1:" + FreePorts.next();
         try (Node first = member(options("a", "a").joinTimeout(Duration.ofMillis(100)))) {
             assertRejected("ERR no answer in time from " + nobody, first, add(nobody));
-            // Nobody is invited for a change that is refused anyway.
+            // No node is invited for a change that is refused for another reason.
             assertRejected("peer is unknown", first, add(nobody).remove("typo"));
         }
     }
@@ -151,7 +151,7 @@ class JoinTest {
         return MembershipChange.builder().addVoter(address);
     }
 
-    /** Returns once the node is a member, as writes wait for that. */
+    /** Starts a node and sends it a write, which is answered only once the node is a member. */
     private static Node member(Options.Builder options) {
         Node node = Node.open(options.build(), Counter::machine);
         assertTrue(ask(node, "add") > 0);

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.LockSupport;
 
-/** Nodes in this process that bear with a starved machine, and with the elections that it causes. */
+/** Helpers for in-process nodes that tolerate an overloaded computer and the elections that the overload causes. */
 final class Nodes {
     static final Duration PATIENCE = Duration.ofSeconds(Integer.getInteger("huck.patience.seconds", 100));
 
@@ -37,7 +37,7 @@ final class Nodes {
         }
     }
 
-    /** Asks again if an election came between. */
+    /** Changes the membership, and retries if an election interrupts the change. */
     static void change(Node node, MembershipChange.Builder change) throws InterruptedException {
         long end = System.nanoTime() + PATIENCE.toNanos();
         boolean mayBeDone = false;
@@ -73,7 +73,7 @@ final class Nodes {
         return members(node).stream().filter(each -> each.voter()).count();
     }
 
-    /** Ratis tells none while a term ends. */
+    /** Returns the members, and retries while Ratis reports none, as it does during a change of term. */
     static List<MemberInfo> members(Node node) {
         long end = System.nanoTime() + PATIENCE.toNanos();
         List<MemberInfo> members = node.status().members();

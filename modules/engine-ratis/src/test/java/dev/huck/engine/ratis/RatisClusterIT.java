@@ -26,14 +26,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three servers, mostly of tickets, in processes of their own, started as a user starts them. */
+/**
+ * Tests a cluster of three server processes with the Ratis engine, started as a user would start them. Most tests run
+ * the ticket server.
+ */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("long")
 class RatisClusterIT {
     private static final long TIMEOUT_NANOS =
             TimeUnit.SECONDS.toNanos(Integer.getInteger("huck.patience.seconds", 100));
     private static final int TICKETS = 60;
-    /** For tests in which an election that a starved machine causes would change the outcome. */
+    /** Long election timeouts, for tests whose outcome an election on an overloaded computer would change. */
     private static final List<String> STEADY = List.of("--election-timeout-min", "4s", "--election-timeout-max", "5s");
 
     @TempDir
@@ -43,7 +46,7 @@ class RatisClusterIT {
     private final List<Integer> ports = new ArrayList<>();
 
     private List<String> timeouts = List.of();
-    /** So that no command ends with an unknown outcome, and takes a second ticket when it is sent again. */
+    /** A long timeout, so that no command ends with an unknown outcome and takes a second ticket when it is retried. */
     private String requestTimeout = "100s";
 
     private String program = "dev.huck.example.tickets.Tickets";
@@ -53,7 +56,7 @@ class RatisClusterIT {
         nodes.forEach(NodeProcess::close);
     }
 
-    /** Starts a node, also again, and does not wait. */
+    /** Starts or restarts a node without waiting for it. */
     private void start(int number, String... more) throws IOException {
         if (number == nodes.size()) {
             List<String> options = new ArrayList<>(List.of("-n", "" + number));
@@ -68,7 +71,10 @@ class RatisClusterIT {
         nodes.get(number).launch(more);
     }
 
-    /** Of this test, from wherever the node runs. Without Huck's log stores, so that Ratis is the only engine there. */
+    /**
+     * Returns this test's class path as absolute paths. Huck's log stores are left out, so that Ratis is the only
+     * usable engine.
+     */
     private static String classPath() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(path -> Path.of(path).toAbsolutePath().toString())
@@ -83,15 +89,15 @@ class RatisClusterIT {
             start(number, Stream.concat(join, Stream.of(options)).toArray(String[]::new));
         }
         await(0, "RAFT SERVER LIST", list -> list.split("voter true", -1).length == 4);
-        // The list shows a node before the change is complete. A change without effect waits for that.
+        // The member list shows a node before its change is complete. A no-op change waits for the completion.
         await(0, "RAFT PROMOTE 0", "+OK"::equals);
         for (int number = 0; number < 3; number++) {
-            await(number, "RAFT SESSION OPEN", reply -> reply.matches(":?\\d+|-READONLY.*")); // Any write does.
+            await(number, "RAFT SESSION OPEN", reply -> reply.matches(":?\\d+|-READONLY.*")); // Any write would do here.
         }
         assertEquals("engine ratis", ask(0, "RAFT INFO engine"));
     }
 
-    /** The reply of a node, on one line and without lengths; empty if it does not answer. */
+    /** Sends a command and returns the reply on one line, without RESP lengths; empty if the node does not answer. */
     private String ask(int number, String command) {
         try (Socket client = new Socket("127.0.0.1", ports.get(number))) {
             client.setSoTimeout((int) TimeUnit.NANOSECONDS.toMillis(TIMEOUT_NANOS));
@@ -128,12 +134,15 @@ class RatisClusterIT {
         }
     }
 
-    /** Ratis refuses that until the last change of members is committed, which the list of members does not show. */
+    /**
+     * Transfers leadership, with retries: Ratis refuses a transfer until the last membership change is committed, which
+     * the member list does not show.
+     */
     private void transfer(int from, int to) throws Exception {
         await(from, "RAFT TRANSFER 127.0.0.1:" + ports.get(to), "+OK"::equals);
     }
 
-    /** Makes a node the leader, again if it is voted out, until a command has the reply that it gives while that one leads. */
+    /** Transfers leadership to a node and sends a command, repeatedly, until the command has the expected reply. */
     private void awaitWhileLeading(int leader, int asked, String command, String reply) throws Exception {
         long end = System.nanoTime() + TIMEOUT_NANOS;
         String last;
@@ -163,7 +172,7 @@ class RatisClusterIT {
             if (ticket == TICKETS / 2) {
                 nodes.get(killed).kill();
             }
-            // Whatever the reply to an attempt says, the next one returns what the first has done.
+            // Whatever the reply to the first attempt was, a retry in the session returns the first attempt's result.
             String command = "RAFT SESSION DO " + session + " " + ticket + " " + ticket + " TICKET";
             int at = ticket % 2 == 0 ? other : (killed + 2) % 3;
             assertEquals(":" + ticket, await(at, command, reply -> reply.startsWith(":")));
@@ -179,7 +188,7 @@ class RatisClusterIT {
         int leader = leader(0);
         int leaving = (leader + 1) % 3;
         int staying = (leader + 2) % 3;
-        // After an election, the first attempt may have removed it without saying so.
+        // After an election, an earlier attempt may have removed the member without reporting success.
         await(leader, "RAFT SERVER REMOVE " + leaving, reply -> reply.equals("1") || reply.equals("-peer is unknown"));
         await(staying, "RAFT SERVER LIST", list -> list.split("voter true", -1).length == 3);
         nodes.get(leaving).kill();
@@ -220,7 +229,7 @@ class RatisClusterIT {
         }
     }
 
-    /** The commands of Uhaha's README. */
+    /** Runs the commands from Uhaha's README and checks their replies. */
     private void walkThrough(int leader, int ticket) throws Exception {
         assertEquals(":" + ticket, await(leader, "TICKET", reply -> reply.startsWith(":")));
         await(leader, "MACHINE", reply -> reply.matches("now \\d+ uptime \\d+ boottime \\d+"));

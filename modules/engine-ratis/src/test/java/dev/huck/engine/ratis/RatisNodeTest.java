@@ -34,12 +34,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One or two nodes in this process: their directories, changes of members, and backups that go from one engine to the other. */
+/**
+ * Tests one or two in-process nodes: their directories, membership changes, and backups moved between the two engines.
+ */
 class RatisNodeTest {
     @TempDir
     Path folder;
 
-    /** Counts. */
+    /** The state of a state machine that counts its {@code add} commands. */
     static final class Counter {
         long count;
 
@@ -75,7 +77,10 @@ class RatisNodeTest {
         }
     }
 
-    /** Has one command, which waits in vain for longer than a node bears not to be served. */
+    /**
+     * A state machine whose only command blocks for seven seconds, longer than a node tolerates being without a leader,
+     * and then times out.
+     */
     static final class Patient implements Machine {
         @Override
         public void command(Applier applier, Command wait) {
@@ -97,7 +102,7 @@ class RatisNodeTest {
         public void restore(DataInput in) {}
     }
 
-    /** An election would end the wait. */
+    /** Uses long election timeouts, because an election would cancel the blocked command. */
     private Options.Builder steady(String directory) {
         return options("ratis", directory)
                 .electionTimeoutMin(Duration.ofSeconds(4))
@@ -153,7 +158,7 @@ class RatisNodeTest {
         }
     }
 
-    /** Adds one, then takes a snapshot. */
+    /** Increments the counter, takes a snapshot, and returns a copy of the snapshot file. */
     private Path backup(Options options) throws Exception {
         try (Node node = open(options);
                 Client client = node.client()) {

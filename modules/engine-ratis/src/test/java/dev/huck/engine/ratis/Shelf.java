@@ -11,7 +11,7 @@ import java.io.DataInput;
 import java.time.Duration;
 import java.util.List;
 
-/** A server at which {@code TAKE} waits until there is something that {@code PUT} has left. */
+/** A test server whose {@code TAKE} command blocks until {@code PUT} has added an item. */
 public final class Shelf implements Machine {
     private static final byte[] TOPIC = {1};
 

@@ -31,15 +31,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Prepares the disk before a node takes part: reads or creates its identity, reconciles log and snapshot, and finds out
- * what may be missing. A crash may interrupt any step; the next start repeats it.
+ * Prepares the data directory before a node participates in its cluster: reads or creates the node's identity,
+ * reconciles log and snapshot, and detects possible data loss. A crash may interrupt any step; the next start repeats
+ * the step.
  */
 public final class Boot {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
     private Boot() {}
 
-    /** Reads the node's identity and what it may have forgotten, or creates it, and syncs the result. */
+    /**
+     * Reads or creates the node's identity, records whether the node may have lost entries, and syncs the node file.
+     */
     public static NodeRecord identify(
             Environment environment,
             Options options,
@@ -71,7 +74,7 @@ public final class Boot {
                     address,
                     new HardState(clusterId == 0 ? 0 : 1, 0),
                     Incarnation.NONE,
-                    true, // Its absence is known to all.
+                    true, // A new node has no earlier incarnation that a peer would have to acknowledge.
                     false,
                     true,
                     Loss.NONE,
@@ -87,12 +90,13 @@ public final class Boot {
                     null);
         }
         Loss loss = loss(record, boot, log);
-        // Also if the node knows no others: then there is no recorded incarnation to get ahead of.
+        // Also start a new incarnation if the node knows no peers: then no peer has a recorded incarnation that a copy
+        // could overtake.
         if (record.heard() || record.seen().isEmpty()) {
             record = record.withIncarnation(new Incarnation(record.incarnation().number() + 1, nonZero(environment)));
         }
-        // Synced before anything is acknowledged: this run has not ended cleanly yet. A recovering node keeps the boot
-        // id of when it had not forgotten anything, until it has recovered.
+        // The record is marked unclean and synced before any entry is acknowledged. Until it has recovered, a node
+        // keeps the boot id of the last run in which it had lost nothing.
         record = record.withAddress(address)
                 .withLoss(loss)
                 .withBootId(loss == Loss.NONE ? boot : record.bootId())
@@ -104,7 +108,7 @@ public final class Boot {
         return record;
     }
 
-    /** Returns why this node may have forgotten entries that it acknowledged. */
+    /** Returns the reason why this node may have lost entries that it acknowledged, or {@code NONE}. */
     static Loss loss(NodeRecord record, String boot, StartingLog log) {
         RemnantFile remnant = log.remnant();
         boolean wasCut = remnant != null && remnant.remnant().before().index() == 0;
@@ -122,7 +126,7 @@ public final class Boot {
                 && record.lastDurability() != Durability.HIGH
                 && !sameBoot) {
             LOG.warn(
-                    "the machine stopped while this node ran at durability {}: the last entries that it acknowledged"
+                    "the computer stopped while this node ran at durability {}: the last entries that it acknowledged"
                             + " may be missing. Until a leader has sent them again, this node neither votes nor counts"
                             + " towards a commit",
                     record.lastDurability());
@@ -135,9 +139,9 @@ public final class Boot {
     }
 
     /**
-     * After a failed write or sync, the operating system may still return data that is not on disk, and report it as
-     * synced. So everything after the last trusted entry is dropped and written anew when a leader sends it. If nothing
-     * is trusted, the whole log is rewritten.
+     * Drops the log entries that a failed write or sync has left in doubt. After such a failure, the operating system
+     * may return data that is not on disk and report it as synced. So the entries after the last trusted index are
+     * dropped, and written again when a leader sends them. If no entry is trusted, the whole log is rewritten.
      */
     public static NodeRecord dropUntrusted(
             NodeRecord record, NodeFile file, StartingLog log, @Nullable SnapshotInfo newest) throws IOException {
@@ -171,7 +175,7 @@ public final class Boot {
         }
     }
 
-    /** Deletes what an earlier run left, which is useless without its log. */
+    /** Deletes the snapshots of an earlier run, which are useless without that run's log. */
     public static void forget(Disk disk) throws IOException {
         for (String snapshot : disk.list("snapshots")) {
             disk.delete(snapshot);
@@ -184,9 +188,10 @@ public final class Boot {
     }
 
     /**
-     * Writes the first entry of a new cluster, which uses the newest commands that the machine knows.
+     * Writes the first entry of a new cluster, if this node creates one. The cluster uses the newest command version
+     * that the state machine supports.
      *
-     * @param machine the versions of the machine's commands; asked only for a new cluster
+     * @param machine supplies the state machine's command versions; called only for a new cluster
      */
     public static NodeRecord found(
             NodeRecord record,
@@ -214,9 +219,9 @@ public final class Boot {
             store.sync();
             LOG.info("created a new cluster in {}", options.directory());
         } else if (empty) {
-            return record; // A new node that has not received anything yet.
+            return record; // This is a new node that has not received any entry yet.
         } else {
-            store.sync(); // A killed process may have left it unsynced, and from now on an empty log counts as lost.
+            store.sync(); // A killed process may have left the log unsynced, and once the node is marked as founded an empty log counts as data loss.
         }
         NodeRecord founded = record.withFounded(true);
         file.write(founded);
@@ -224,9 +229,9 @@ public final class Boot {
     }
 
     /**
-     * Raises the node's term to that of the newest snapshot. Snapshots are not part of the stream of durable writes, so
-     * after a power failure a snapshot may have a later term than the node file. No promise was made in that term, as
-     * promises wait for the node file; so the vote is free.
+     * Raises the node's term to the term of the newest snapshot. Snapshots are not ordered with the other durable
+     * writes, so after a power failure a snapshot may have a later term than the node file. The node has sent no vote
+     * in that term, because votes are sent only after the node file is synced; so the vote is cleared.
      */
     public static NodeRecord raiseTerm(NodeRecord record, NodeFile file, @Nullable SnapshotInfo newest)
             throws IOException {
@@ -239,8 +244,8 @@ public final class Boot {
     }
 
     /**
-     * Creates the core's initial state. A damaged log is truncated first. If it is still damaged then, or starts after
-     * the newest snapshot, it is set aside.
+     * Creates the consensus core's initial state. A damaged log is truncated first. If the log is still damaged then,
+     * or starts after the newest snapshot, it is set aside and replaced by an empty log.
      */
     public static InitialState recover(StartingLog log, @Nullable SnapshotInfo newest, Limits limits)
             throws IOException {
@@ -258,7 +263,7 @@ public final class Boot {
     private static InitialState load(StartingLog log, @Nullable SnapshotInfo newest, Limits limits) throws IOException {
         NodeRecord record = log.record();
         LogStore store = log.store();
-        // A killed process may have written without syncing, and what is loaded here counts as durable.
+        // A killed process may have written entries without syncing them, and the entries loaded here count as durable.
         log.sync();
         LogPosition snapshot = newest == null ? LogPosition.START : newest.position();
         long[] termAtSnapshot = {snapshot.equals(store.base()) ? snapshot.term() : 0};

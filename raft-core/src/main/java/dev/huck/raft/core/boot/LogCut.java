@@ -12,11 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Truncates a log before its first damaged entry, and saves the intact entries after it in a {@link RemnantFile}.
- * Entries covered by a snapshot are not needed.
+ * Truncates a log before its first damaged entry, and salvages the intact entries after the damage into a
+ * {@link RemnantFile}. Damaged entries that a snapshot covers are not needed.
  *
- * <p>A crash at any point leaves the log either unchanged, or truncated with the remnant beside it: the remnant is on
- * disk before anything is dropped.
+ * <p>A crash at any point leaves the log either unchanged, or truncated with the salvaged tail beside it, because the
+ * salvaged tail is on disk before any entry is dropped.
  */
 final class LogCut {
     private static final long PIECE = 1 << 20;
@@ -35,14 +35,14 @@ final class LogCut {
     }
 
     /**
-     * Truncates the log.
+     * Salvages the intact entries and truncates the log.
      *
-     * @param snapshot what the newest snapshot covers
-     * @param earlier the remnant of an earlier cut, if the log has not got everything back yet
-     * @param from the first damaged entry
-     * @param mayLack whether entries may be lost, because other nodes have them
-     * @return false if entries would be lost that may not be; then nothing was changed
-     * @throws IOException if it failed; the log is unchanged or already truncated
+     * @param snapshot the last entry that the newest snapshot covers
+     * @param earlier the salvaged tail of an earlier truncation, if the log has not been fully repaired since
+     * @param from the index of the first damaged entry
+     * @param mayLack whether this node may lose entries, because other nodes have them
+     * @return false if entries would be lost although that is not allowed; then the log is unchanged
+     * @throws IOException if reading or writing failed; the log is unchanged or already truncated
      */
     static boolean cut(
             Disk disk, LogStore store, LogPosition snapshot, @Nullable RemnantFile earlier, long from, boolean mayLack)
@@ -58,8 +58,8 @@ final class LogCut {
                 new Remnant(before, older == null ? last : older.remnant().last());
         try (RemnantFile.Writer writer = new RemnantFile.Writer(disk, before, left.last())) {
             LogCut cut = new LogCut(store, writer, left);
-            // If it is unknown whether the log had diverged from the old one, keep the old entries: they were
-            // acknowledged.
+            // If it is unknown whether the log has diverged from the earlier salvaged tail, keep the salvaged entries:
+            // they were acknowledged.
             if (older == null || older.remnant().held(last)) {
                 cut.copy(last.index());
             } else {
@@ -93,7 +93,7 @@ final class LogCut {
         return before[0];
     }
 
-    /** Copies the readable entries of the log. */
+    /** Copies the readable entries of the log into the salvaged tail. */
     private void copy(long through) throws IOException {
         while (next <= through) {
             long from = next;
@@ -108,7 +108,7 @@ final class LogCut {
         }
     }
 
-    /** Copies what an earlier remnant has after the end of the log. */
+    /** Copies the entries of an earlier salvaged tail that lie beyond the end of the log. */
     private void copy(RemnantFile earlier) throws IOException {
         long at = earlier.remnant().nextFrom(next);
         while (at <= earlier.remnant().last().index()) {

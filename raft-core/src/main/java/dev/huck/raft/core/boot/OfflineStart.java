@@ -15,7 +15,7 @@ import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Repairs a stopped node's directory with the code that a start uses. */
+/** Repairs a stopped node's directory by running the same recovery code as a normal start. */
 public final class OfflineStart implements AutoCloseable {
     private final NodeFile file;
     private final StartingLog log;
@@ -26,12 +26,12 @@ public final class OfflineStart implements AutoCloseable {
     }
 
     /**
-     * Does what a start does before the node takes part: sets damaged files aside, and records what may be forgotten.
+     * Runs the recovery steps of a start: sets damaged files aside, and records whether entries may have been lost.
      *
-     * @param environment has the directory
+     * @param environment gives access to the node's directory
      * @param file the node file
-     * @return holds the log open
-     * @throws IOException if it failed; the next start or attempt continues
+     * @return the recovery, which holds the log open until it is closed
+     * @throws IOException if the recovery failed; the next start or attempt continues it
      */
     public static OfflineStart begin(RealEnvironment environment, NodeFile file) throws IOException {
         StartingLog log = StartingLog.open(environment, file, Durability.HIGH);
@@ -62,7 +62,7 @@ public final class OfflineStart implements AutoCloseable {
         Boot.recover(log, newest, Limits.DEFAULT);
     }
 
-    /** Sets aside snapshots that a machine could not be restored from. */
+    /** Sets damaged snapshots aside, and returns the newest intact snapshot; null if there is none. */
     private static @Nullable SnapshotInfo newestWhole(SnapshotFiles snapshots) throws IOException {
         for (SnapshotInfo info : snapshots.all()) {
             try {
@@ -74,21 +74,25 @@ public final class OfflineStart implements AutoCloseable {
         return snapshots.newest();
     }
 
-    /** @return the log, now intact */
+    /**
+     * @return the repaired log
+     */
     public LogStore store() {
         return log.store();
     }
 
     /**
-     * Syncs what was written to the log.
+     * Syncs the entries written to the log.
      *
-     * @throws IOException if the sync failed; that is recorded, and the next start does not trust the log
+     * @throws IOException if the sync failed; the failure is recorded, and the next start does not trust the log
      */
     public void sync() throws IOException {
         log.sync();
     }
 
-    /** @return what was done, in sentences for people */
+    /**
+     * @return the repairs that were made, as sentences for the operator
+     */
     public List<String> told() {
         return log.events().stream().map(OfflineStart::sentence).toList();
     }

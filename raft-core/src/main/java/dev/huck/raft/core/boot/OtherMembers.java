@@ -11,8 +11,9 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether another node may have the entries of a damaged log. The node file also lists removed members, so
- * the newest configuration decides, unless a later one may be among the damaged entries.
+ * Scans a damaged log to find out whether the cluster has other members, which may hold the damaged entries. The node
+ * file also lists removed members, so the newest readable configuration decides, unless a later configuration may be
+ * among the damaged entries.
  */
 final class OtherMembers {
     private Configuration newest;
@@ -23,11 +24,11 @@ final class OtherMembers {
     }
 
     /**
-     * Returns whether the cluster has other members.
+     * Returns whether the cluster has, or may have, other members.
      *
-     * @param record this node's identity; it has heard from others
+     * @param record this node's identity; the node has heard from at least one peer
      * @param store the damaged log
-     * @param snapshot the newest one; null if there is none
+     * @param snapshot the newest snapshot; null if there is none
      * @throws IOException if the log can't be read for another reason than damage
      */
     static boolean exist(NodeRecord record, LogStore store, @Nullable SnapshotInfo snapshot) throws IOException {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Cluster-wide settings in a node's options. They only apply if the node creates the cluster. */
+/** The cluster-wide settings in this node's options. They take effect only if this node creates the cluster. */
 public final class OwnSettings {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
@@ -22,7 +22,10 @@ public final class OwnSettings {
         this.options = options;
     }
 
-    /** A configuration is in force: logs once which of the options its settings override. */
+    /**
+     * Logs a warning if the settings of a new configuration override this node's options; once for each change of
+     * settings.
+     */
     public void agreed(Configuration configuration) {
         Settings settings = configuration.settings();
         if (!configuration.members().isEmpty() && !settings.equals(agreed)) {
@@ -51,7 +54,7 @@ public final class OwnSettings {
                         options.sessionTotalBytes()));
     }
 
-    /** Lists the options that the cluster's settings override, for people. */
+    /** Describes, for the operator, each option that the cluster's settings override. */
     static List<String> ignored(Options options, Settings agreed) {
         Settings own = of(options);
         List<String> found = new ArrayList<>();

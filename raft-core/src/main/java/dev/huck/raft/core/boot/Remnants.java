@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the remnant of a damaged log on the {@code files} stage, and deletes it once the log is complete again. */
+/**
+ * Reads the salvaged tail of a damaged log on the file thread, and deletes the salvaged tail once the log is complete
+ * again.
+ */
 public final class Remnants {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
@@ -30,12 +33,12 @@ public final class Remnants {
         files.execute(() -> events.accept(new Event.RemnantRead(read.token(), readNow(read))));
     }
 
-    /** Empty if it can't be read: other nodes have the entries. */
+    /** Returns no entries if the salvaged tail can't be read; the node then fetches them from other nodes. */
     private List<LogEntry> readNow(Effect.ReadRemnant read) {
         try {
             return file == null ? List.of() : file.read(read.from(), read.maxBytes());
         } catch (IOException e) {
-            LOG.warn("can't read the remnant of the damaged log, asking other nodes instead: {}", e.getMessage());
+            LOG.warn("can't read the entries salvaged from the damaged log (the file 'remnant'), asking other nodes instead: {}", e.getMessage());
             return List.of();
         }
     }
@@ -61,7 +64,7 @@ public final class Remnants {
                 end.of(last);
             } catch (IOException e) {
                 LOG.warn(
-                        "can't remove the remnant of the damaged log, it stays until the next start: {}",
+                        "can't remove the file 'remnant' of the damaged log; it stays until the next start: {}",
                         e.getMessage());
             }
         }

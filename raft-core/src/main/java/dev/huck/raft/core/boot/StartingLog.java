@@ -25,13 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log of a node that starts. If entries are damaged, the log is truncated before the first of them, and the node
- * gets them back from others. If the end of the log is unknown, the log is set aside, and the node gets everything
- * again from a leader. So damage never prevents a start, as long as the node's identity is known. Other errors are left
- * to the caller.
+ * Opens and repairs the log while a node starts. If entries are damaged, the log is truncated before the first damaged
+ * entry, and the node fetches the entries from other nodes. If the end of the log is unknown, the log is set aside, and
+ * the node receives everything again from a leader. So damage does not prevent a start, as long as the node's identity
+ * is known and another node may have the entries. Other errors are thrown to the caller.
  *
- * <p>A crash may interrupt any step. That something may be forgotten is recorded on disk before anything is removed,
- * and the next start finds the damaged log, none, or an empty one.
+ * <p>A crash may interrupt any step. The possible loss of entries is recorded on disk before anything is removed, and
+ * the next start finds the damaged log, no log, or an empty log.
  */
 public final class StartingLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
@@ -56,10 +56,10 @@ public final class StartingLog implements AutoCloseable {
     /**
      * Opens the log.
      *
-     * @param file the node's identity, and the durability of its last run
+     * @param file holds the node's identity and the durability of its last run
      * @param option the durability for a node that has never run
-     * @throws IOException if the log can't be opened for another reason than damage, if it has no node file, or if it
-     *     is of a later term than the node file
+     * @throws IOException if the log can't be opened for a reason other than damage, if the node file is missing, or if
+     *     the log has a later term than the node file
      */
     public static StartingLog open(Environment environment, NodeFile file, Durability option) throws IOException {
         NodeRecord record = file.record();
@@ -94,8 +94,8 @@ public final class StartingLog implements AutoCloseable {
     }
 
     /**
-     * Whether a node has run here. Without its node file it would start as a new member, unknown to the others, beside
-     * what may be the only copy of the data.
+     * Whether the directory holds data of an earlier run. Without its node file, such a node would start as a new
+     * member that the others do not know, on top of what may be the only copy of the data.
      */
     private boolean isSomebodys() throws IOException {
         return store().last().index() > 0
@@ -103,7 +103,10 @@ public final class StartingLog implements AutoCloseable {
                 || RemnantFile.isIn(environment.disk());
     }
 
-    /** Term and vote are synced before any entry of that term is written. */
+    /**
+     * Refuses a node file with an older term than the log, since term and vote are always synced before any entry of
+     * that term is written.
+     */
     private static void checkVote(NodeRecord record, LogPosition last) throws IOException {
         String outdated = NodeFile.outdated(record, last.term());
         if (outdated != null) {
@@ -115,7 +118,7 @@ public final class StartingLog implements AutoCloseable {
         try {
             remnant = RemnantFile.open(environment.disk());
         } catch (CorruptRemnantException e) {
-            // What it had acknowledged in the damaged log is now unknown.
+            // Without the salvaged tail, the node can't know which entries of the damaged log it had acknowledged.
             file.write(record().withLoss(Loss.CORRUPTION));
             LOG.error(
                     "{}. It is kept as {}. This node gets everything again from a leader, and until then neither votes"
@@ -129,12 +132,12 @@ public final class StartingLog implements AutoCloseable {
         return Objects.requireNonNull(store);
     }
 
-    /** Returns the node's identity as it is on disk now. */
+    /** Returns the node's identity as currently stored on disk. */
     public NodeRecord record() {
         return Objects.requireNonNull(file.record());
     }
 
-    /** Returns the remnant of a damaged log until the node has got everything back; null if there is none. */
+    /** Returns the salvaged tail of a damaged log, which exists until the log is repaired; null if there is none. */
     @Nullable
     public RemnantFile remnant() {
         return remnant;
@@ -146,12 +149,12 @@ public final class StartingLog implements AutoCloseable {
     }
 
     /**
-     * Truncates the log before its first damaged entry, and saves the intact entries after it.
+     * Truncates the log before its first damaged entry, and salvages the intact entries after the damage.
      *
      * @param damage what is wrong with the log
      * @param newest the newest snapshot, whose entries are not needed; null if there is none
-     * @return false if that does not help: the log has to be {@linkplain #replace replaced}
-     * @throws IOException if it failed; the next start tries again
+     * @return false if truncation does not help, and the log has to be {@linkplain #replace replaced}
+     * @throws IOException if the truncation failed; the next start tries again
      */
     boolean cut(CorruptLogException damage, @Nullable SnapshotInfo newest) throws IOException {
         NodeRecord record = file.record();
@@ -184,11 +187,11 @@ public final class StartingLog implements AutoCloseable {
     }
 
     /**
-     * Rewrites the whole log. A remnant holds all of it until the new one is synced, so nothing is lost if there is a
-     * crash or the disk is full, and the next start continues.
+     * Rewrites the whole log. A salvaged tail holds all entries until the new log is synced, so a crash or a full disk
+     * loses nothing, and the next start continues the rewrite.
      *
      * @param newest the newest snapshot; null if there is none
-     * @throws IOException if it failed; the next start tries again
+     * @throws IOException if the rewrite failed; the next start tries again
      */
     void writeAnew(@Nullable SnapshotInfo newest) throws IOException {
         LogStore log = store();
@@ -208,19 +211,20 @@ public final class StartingLog implements AutoCloseable {
             piece = copy.read(log.last().index() + 1, PIECE);
         }
         sync();
-        // Entries lost earlier are still missing; recovery continues from there.
+        // If entries were lost earlier, they are still missing: keep the salvaged tail, so that the repair can
+        // continue.
         if (!copy.remnant().isBehind(log.last())) {
             copy.delete();
             remnant = null;
         }
     }
 
-    /** Whether an interrupted attempt has left a complete copy of the log. */
+    /** Whether an interrupted rewrite has left a complete copy of the log in the salvaged tail. */
     private static boolean isCopy(Remnant left, LogStore log) {
         return left.lost() == 0 && left.before().equals(log.base()) && left.held(log.last());
     }
 
-    /** Moves the log into a remnant. */
+    /** Moves all entries of the log into a salvaged tail. */
     private void copy(LogStore log, boolean mayLack) throws IOException {
         RemnantFile earlier = remnant;
         long first = log.base().index() + 1;
@@ -233,7 +237,10 @@ public final class StartingLog implements AutoCloseable {
         remnant = RemnantFile.open(environment.disk());
     }
 
-    /** If entries are missing already, other nodes have them. */
+    /**
+     * Whether other nodes may have this node's entries. An existing salvaged tail shows that an earlier start has
+     * already decided so.
+     */
     private boolean mayLackEntries(NodeRecord record, @Nullable SnapshotInfo newest) throws IOException {
         return !record.seen().isEmpty() && (remnant != null || OtherMembers.exist(record, store(), newest));
     }
@@ -247,11 +254,11 @@ public final class StartingLog implements AutoCloseable {
     }
 
     /**
-     * Sets the log aside and opens an empty one.
+     * Sets the damaged log aside and opens an empty log.
      *
      * @param damage what is wrong with the log
-     * @throws CorruptLogException the same, if this start created the log
-     * @throws IOException if it failed; the next start tries again
+     * @throws CorruptLogException the given damage, if this start itself created the damaged log
+     * @throws IOException if the replacement failed; the next start tries again
      */
     void replace(CorruptLogException damage) throws IOException {
         NodeRecord record = file.record();
@@ -261,12 +268,12 @@ public final class StartingLog implements AutoCloseable {
         if (record.founded() && record.seen().isEmpty()) {
             throw nobodyElse(damage);
         }
-        // A node that never received anything has acknowledged nothing.
+        // A node that never received an entry has acknowledged none, so it has no loss to record.
         if (record.founded()) {
             file.write(record.withLoss(Loss.CORRUPTION));
         }
         closeStore();
-        // If this happens twice in a row, the first log is the complete one.
+        // If the log is set aside twice in a row, keep the first log, which is the complete one.
         String name = environment.setLogAside(record.loss() == Loss.CORRUPTION);
         String what = String.valueOf(damage.getMessage());
         isReplaced = true;
@@ -303,7 +310,7 @@ public final class StartingLog implements AutoCloseable {
         }
     }
 
-    /** Closes log and remnant. Idempotent. */
+    /** Closes the log and the salvaged tail. Idempotent. */
     @Override
     public void close() throws IOException {
         if (remnant != null) {

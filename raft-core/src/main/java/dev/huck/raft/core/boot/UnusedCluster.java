@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives up a cluster that a node has created and that has never had a command or another member. The running node only
- * leaves a mark, and stops. The next start checks again, as a write may have come in between, and begins as a node without
- * a cluster. The mark is removed last, so a start that is interrupted is repeated.
+ * Lets a node abandon a cluster that it created and that has never had a command or a second member. The running node
+ * only writes a marker file and stops. The next start checks the log again, as a write may have arrived in between, and
+ * then continues as a node without a cluster. The marker is removed last, so an interrupted start is repeated.
  */
 public final class UnusedCluster {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
@@ -23,10 +23,10 @@ public final class UnusedCluster {
     private UnusedCluster() {}
 
     /**
-     * Leaves the mark if the cluster is unused.
+     * Writes the marker file if the cluster is unused.
      *
      * @param self this node's store id
-     * @return whether it is
+     * @return whether the cluster is unused
      */
     public static boolean mark(Disk disk, LogStore store, long self) throws IOException {
         if (!isUnused(disk, store, self)) {
@@ -40,9 +40,10 @@ public final class UnusedCluster {
     }
 
     /**
-     * Empties the log if it is marked, and still unused. Then the node needs a new identity, and after that {@link #unmark}.
+     * Empties the log if the marker file exists and the cluster is still unused. The caller must then give the node a
+     * new identity, and afterwards call {@link #unmark}.
      *
-     * @return whether the cluster is given up
+     * @return whether the cluster was abandoned
      */
     public static boolean giveUp(Disk disk, @Nullable NodeRecord record, StartingLog log) throws IOException {
         if (record == null || !record.seen().isEmpty() || !disk.list("").contains(MARK)) {
@@ -62,7 +63,7 @@ public final class UnusedCluster {
         return true;
     }
 
-    /** Removes the mark. */
+    /** Deletes the marker file. */
     public static void unmark(Disk disk) throws IOException {
         disk.delete(MARK);
         disk.forceFolder("");
@@ -82,9 +83,9 @@ public final class UnusedCluster {
     }
 
     /**
-     * Whether a cluster that has this entry is in use.
+     * Whether a log entry shows that the cluster is in use: it holds a command, or a configuration with another member.
      *
-     * @param self the store id of the node that created it
+     * @param self the store id of the node that created the cluster
      */
     public static boolean isUse(LogEntry entry, long self) {
         return switch (Entries.type(entry.payload())) {

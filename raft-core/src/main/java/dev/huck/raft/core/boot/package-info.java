@@ -1,5 +1,5 @@
 /**
- * Prepares the disk before a node takes part: its identity, whether log and snapshot fit together, and what may be
- * missing.
+ * Prepares the data directory when a node starts: loads the node's identity, reconciles log and snapshot, and detects
+ * lost entries.
  */
 package dev.huck.raft.core.boot;

@@ -9,14 +9,17 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** All commands that a node answers, by full name: the machine's, the transport's and its own. */
+/**
+ * The specifications of all commands that a node answers, by full name: those of the state machine, of the transport
+ * and of the node itself.
+ */
 public final class Catalog {
-    /** The group of commands that declare none. */
+    /** The documentation group of commands that declare no group. */
     private static final String UNSAID = "application";
 
     private final Map<String, CommandSpec> specs = new LinkedHashMap<>();
 
-    /** Adds commands. */
+    /** Adds commands, replacing earlier commands of the same name. */
     public void add(Collection<CommandSpec> some) {
         some.forEach(spec -> specs.put(spec.name(), spec.group().isEmpty() ? spec.group(UNSAID) : spec));
     }
@@ -26,7 +29,7 @@ public final class Catalog {
         return specs.values();
     }
 
-    /** Returns commands without their subcommands. */
+    /** Returns the top-level commands, without subcommands. */
     public List<CommandSpec> commands() {
         return specs.values().stream()
                 .filter(spec -> spec.name().indexOf('|') < 0)
@@ -41,13 +44,16 @@ public final class Catalog {
                 .toList();
     }
 
-    /** Returns the command or subcommand of this full name, in any case. */
+    /** Returns the command or subcommand with the given full name, ignoring case; null if there is none. */
     @Nullable
     public CommandSpec named(String name) {
         return specs.get(name.toLowerCase(Locale.ROOT));
     }
 
-    /** Returns the command or subcommand that would be executed. */
+    /**
+     * Returns the specification of the command or subcommand that a client's request would execute; null if there is
+     * none.
+     */
     @Nullable
     public CommandSpec of(Command command) {
         CommandSpec spec = specs.get(command.name());

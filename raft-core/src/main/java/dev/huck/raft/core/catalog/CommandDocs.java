@@ -11,10 +11,13 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The reply to {@code COMMAND DOCS}: help, from which {@code redis-cli} also takes its hints. */
+/** Writes the reply to {@code COMMAND DOCS}: help texts, from which {@code redis-cli} also takes its hints. */
 public final class CommandDocs {
     private static final String SINCE = "1.0.0";
-    /** The position of an argument after an optional or repeated one. */
+    /**
+     * Stands for the position of an argument that follows an optional or repeated argument, and so has no fixed
+     * position.
+     */
     private static final int ANYWHERE = 0;
 
     private final CommandSpec spec;
@@ -25,7 +28,7 @@ public final class CommandDocs {
         this.reply = reply;
     }
 
-    /** Describes commands; null stands for one that does not exist. */
+    /** Writes the documentation of the given commands; null elements stand for unknown commands and are skipped. */
     public static void write(Collection<? extends @Nullable CommandSpec> commands, Catalog all, Reply reply) {
         List<? extends CommandSpec> known =
                 commands.stream().filter(Objects::nonNull).toList();
@@ -52,7 +55,7 @@ public final class CommandDocs {
         }
     }
 
-    /** Returns the position after them. */
+    /** Writes a list of arguments, and returns the position after the last argument. */
     private int arguments(List<CommandArgument> arguments, int place, boolean choice) {
         reply.text("arguments");
         reply.array(arguments.size());
@@ -100,7 +103,10 @@ public final class CommandDocs {
         };
     }
 
-    /** Returns the index of the key specification that covers the argument at a position; below 0 for none. */
+    /**
+     * Returns the index of the key specification that covers the argument at a position; negative if no specification
+     * covers it.
+     */
     private int keySpecAt(int place) {
         for (int i = 0; i < spec.keySpecs().size(); i++) {
             KeySpec keys = spec.keySpecs().get(i);

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The reply to {@code COMMAND INFO}, with the same fields as in Redis 7. */
+/** Writes the reply to {@code COMMAND INFO}, with the same fields as in Redis 7. */
 public final class CommandInfo {
-    /** Flags that Redis's clients do not know. */
+    /** Command flags that are left out of the reply, because Redis clients do not know them. */
     private static final Set<String> UNLISTED = Set.of(
             "channel_first",
             "channels_only",
@@ -24,7 +24,10 @@ public final class CommandInfo {
 
     private CommandInfo() {}
 
-    /** Describes commands; null stands for one that does not exist. */
+    /**
+     * Writes the descriptions of the given commands; a null element stands for an unknown command and is written as
+     * nil.
+     */
     public static void write(Collection<? extends @Nullable CommandSpec> commands, Catalog all, Reply reply) {
         reply.array(commands.size());
         for (CommandSpec command : commands) {
@@ -45,13 +48,13 @@ public final class CommandInfo {
         reply.integer(spec.lastKey());
         reply.integer(spec.keyStep());
         words(spec.allCategories(), reply);
-        reply.array(0); // hints for cluster clients
+        reply.array(0); // command tips for cluster clients: none
         reply.array(spec.keySpecs().size());
         spec.keySpecs().forEach(keys -> keys(keys, reply));
         write(all.subcommands(spec), all, reply);
     }
 
-    /** Writes a set of words, in order. */
+    /** Writes strings as a set reply, in sorted order. */
     public static void words(Collection<String> words, Reply reply) {
         reply.set(words.size());
         new TreeSet<>(words).forEach(reply::simple);
@@ -82,7 +85,7 @@ public final class CommandInfo {
         }
     }
 
-    /** Starts a search method with this many details. */
+    /** Writes the header of a key specification's search method, which is followed by the given number of fields. */
     private static void method(String type, int details, Reply reply) {
         reply.map(2);
         reply.text("type");

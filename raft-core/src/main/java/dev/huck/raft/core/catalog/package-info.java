@@ -1,2 +1,2 @@
-/** What commands there are, as {@code COMMAND} describes them. */
+/** The catalog of a node's commands, and the replies with which {@code COMMAND} describes them. */
 package dev.huck.raft.core.catalog;

@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The nodes that have lately said who they are. For one thread. */
+/** The nodes that have recently introduced themselves to this node during bootstrap. Not thread-safe. */
 final class Encounters {
-    /** Ten rounds of questions. */
+    /** A node is forgotten after ten discovery rounds without an answer. */
     private static final long FRESH = TimeUnit.SECONDS.toNanos(5);
 
     /** The first version of the peer protocol in which nodes introduce themselves. */
@@ -30,12 +30,12 @@ final class Encounters {
     private final TreeMap<Long, Met> met = new TreeMap<>();
 
     /**
-     * A node.
+     * A node that has answered a discovery request.
      *
-     * @param address where it answered
-     * @param isMember whether it belongs to a cluster
-     * @param said what it said; null if it can't say more, as nodes of the first release
-     * @param at when, in monotonic nanoseconds
+     * @param address the address from which the node answered
+     * @param isMember whether the node belongs to a cluster
+     * @param said the node's introduction; null for a node of the first release, which can't send one
+     * @param at when the node answered, in monotonic nanoseconds
      */
     record Met(String address, boolean isMember, @Nullable Introduction said, long at) {
         private int expect() {
@@ -57,7 +57,7 @@ final class Encounters {
 
     void add(long store, Met node) {
         if (store != self.storeId()) {
-            // The node that was at that address before has lost its directory.
+            // Remove expired nodes, and any earlier node at the same address, which must have lost its directory.
             met.values().removeIf(other -> node.at - other.at > FRESH || other.address.equals(node.address));
             if (met.size() < MOST) {
                 met.put(store, node);
@@ -79,19 +79,19 @@ final class Encounters {
         return met.values().stream().filter(Met::isMember).map(Met::address).collect(Collectors.toSet());
     }
 
-    /** Addresses of all. */
+    /** Addresses of the discovered nodes, to be gossiped to other nodes. */
     List<String> known() {
         return met.values().stream().map(Met::address).limit(MOST_NAMED).toList();
     }
 
-    /** Addresses that the others named. */
+    /** Addresses that the discovered nodes have listed in their introductions. */
     Set<String> named() {
         return met.values().stream()
                 .flatMap(node -> node.said() == null ? Stream.of() : node.said().known().stream())
                 .collect(Collectors.toSet());
     }
 
-    /** Where each one stands that is a member, or forms a cluster. */
+    /** Returns the bootstrap state of each discovered node that is a member of a cluster or is bootstrapping one. */
     List<Standing> standings() {
         return met.entrySet().stream()
                 .filter(node -> node.getValue().isMember() || node.getValue().expect() > 0)
@@ -104,14 +104,14 @@ final class Encounters {
                 .toList();
     }
 
-    /** Those without a cluster that form one. */
+    /** Returns the discovered nodes that have no cluster and are bootstrapping one. */
     List<Met> candidates() {
         return met.values().stream()
                 .filter(node -> !node.isMember() && node.expect() > 0)
                 .toList();
     }
 
-    /** The descriptions of some nodes that form a cluster. */
+    /** Returns the member descriptions of the bootstrapping nodes with the given store ids. */
     List<Member> described(Collection<Long> stores) {
         return met.entrySet().stream()
                 .filter(node -> stores.contains(node.getKey()))
@@ -119,7 +119,7 @@ final class Encounters {
                 .toList();
     }
 
-    /** Why no cluster can be formed with the nodes that are there; null if one can. */
+    /** Returns the reason why the discovered nodes can't bootstrap a cluster together; null if they can. */
     @Nullable
     String obstacle() {
         if (self.versions().protocolMax() < FIRST_PROTOCOL) {

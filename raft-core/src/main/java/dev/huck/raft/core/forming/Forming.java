@@ -35,14 +35,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Forms a cluster with other nodes that start with empty directories, as {@link Pact} decides, or finds the one that is there.
- * Members answer too, so that later nodes find them. Loop stage only, unless stated otherwise.
+ * Bootstraps a cluster together with other nodes that start with empty directories, as {@link Pact} decides, or
+ * discovers a cluster that already exists. Members of a cluster answer discovery requests too, so that later nodes find
+ * them. Runs only on the event-loop thread, unless stated otherwise.
  */
 public final class Forming {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     private static final long ROUND = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long REST = TimeUnit.SECONDS.toNanos(2);
-    /** So long a founder has to call those who promised to it, before they ask. */
+    /** How long a node that has promised waits to be contacted by the new cluster before it asks to join. */
     private static final long CALL = TimeUnit.SECONDS.toNanos(5);
 
     private static final int MOST_ASKED = 100;
@@ -61,54 +62,54 @@ public final class Forming {
     private final Encounters encounters;
     private final WaitingNote note = new WaitingNote();
     private List<Discovery> discoveries = List.of();
-    /** What is on disk. */
+    /** The promise or founding decision that is stored on disk; null if there is none. */
     private @Nullable Pledge pledge;
 
     private boolean writing;
-    /** Whether this node still waits for a cluster to be formed or found. */
+    /** Whether this node still waits for a cluster to be created or discovered. */
     private boolean looking;
-    /** When it first saw a cluster; 0 for never. */
+    /** When this node first discovered an existing cluster; 0 if it has not. */
     private long sawCluster;
 
     private boolean stopped;
 
-    /** Work on files. */
+    /** A task that reads or writes files. */
     @FunctionalInterface
     public interface FileWork {
         void run() throws IOException;
     }
 
-    /** What the node does for this. */
+    /** The operations that the bootstrap needs from its node. */
     public interface Host {
-        /** The configuration in force. */
+        /** Returns the node's current cluster configuration. */
         Configuration configuration();
 
         /** Whether a leader is known. */
         boolean hasLeader();
 
-        /** Runs work in order with writes of the log, then a task in a turn of the loop. */
+        /** Runs a file task in order with the log's writes, and afterwards a callback on the event loop. */
         void write(FileWork work, Runnable then);
 
         /**
-         * Founds a cluster, or goes on with that.
+         * Creates a cluster, or resumes an interrupted creation.
          *
-         * @param cluster its id
-         * @param first payload of its first entry
-         * @param then run in a turn of the loop, once both are on disk
+         * @param cluster the new cluster's id
+         * @param first the payload of the cluster's first log entry
+         * @param then runs on the event loop once the id and the entry are on disk
          */
         void found(long cluster, byte[] first, Runnable then);
 
-        /** Takes its place: as a member, or by asking the cluster that is there. */
+        /** Ends the bootstrap: the node continues as a member, or asks to join the existing cluster. */
         void takePlace();
     }
 
     /**
-     * Reads what this node has committed itself to.
+     * Reads from disk any promise or founding decision that this node made in an earlier run.
      *
-     * @param self as the node describes itself
-     * @param settings of a cluster that this node founds
-     * @throws HuckException.StartFailed if nothing can look for others by name
-     * @throws IOException if the disk can't tell what this node has promised
+     * @param self this node's description of itself
+     * @param settings the settings of a cluster that this node creates
+     * @throws HuckException.StartFailed if {@code --discover} is given but no discovery provider is installed
+     * @throws IOException if the file with this node's promise can't be read
      */
     public Forming(
             Environment environment,
@@ -142,7 +143,7 @@ public final class Forming {
         this.pledge = peers.clusterId() == 0 ? file.read() : null;
     }
 
-    /** Starts. */
+    /** Opens the discovery providers, resumes an interrupted cluster creation, and runs the first discovery round. */
     public void start() {
         discoveries = providers.stream()
                 .map(provider -> provider.open(name, Long.toHexString(self.storeId()), self.address()))
@@ -162,7 +163,10 @@ public final class Forming {
         return peers.clusterId() != 0 || !host.configuration().members().isEmpty();
     }
 
-    /** Whether it was to form a cluster, and has not heard from a leader yet. It may know members, but none that answers. */
+    /**
+     * Whether this node was started to bootstrap a cluster and has no configuration yet. It may know members, but no
+     * leader has contacted it.
+     */
     private boolean isOutside() {
         return expect > 0 && host.configuration().members().isEmpty();
     }
@@ -210,16 +214,16 @@ public final class Forming {
                 asks, name, expect, self, current == null ? 0 : current.promisedTo(), encounters.known());
     }
 
-    /** Addresses of members of the cluster with this name that have lately answered. */
+    /** Returns the addresses of recently seen members of the cluster that has this node's discovery name. */
     public Set<String> members() {
         return encounters.members();
     }
 
     /**
-     * A node says who it is.
+     * Handles another node's introduction, and answers it if the sender asks for that.
      *
-     * @param sender its address
-     * @param cluster its cluster; 0 for none
+     * @param sender the sender's address
+     * @param cluster the sender's cluster id; 0 for none
      */
     public void met(Introduction introduction, String sender, long cluster) {
         if (introduction.asks()) {
@@ -232,7 +236,10 @@ public final class Forming {
         }
     }
 
-    /** A node answers that may be of the first release, which can't introduce itself. */
+    /**
+     * Handles a status answer, which is the only way to discover a member of the first release, as such nodes send no
+     * introductions.
+     */
     public void answered(RollCall.Answer answer, String sender, long cluster) {
         if (answer.call() == self.storeId() && cluster != 0 && encounters.get(answer.storeId()) == null) {
             met(answer.storeId(), new Met(sender, true, null, environment.nanoTime()));
@@ -240,8 +247,8 @@ public final class Forming {
     }
 
     /**
-     * A node speaks that may belong to a cluster which this one does not find: it was told only of itself, say, or of others that
-     * look for the cluster, too.
+     * Sends an introduction to a node of a cluster that has contacted this node. This node may have no other way to
+     * find that cluster, for example if it was given only its own address or those of other bootstrapping nodes.
      */
     public void spoke(String sender, long cluster) {
         if (isOutside() && cluster != 0) {
@@ -313,7 +320,7 @@ public final class Forming {
         Pledge founding = Pledge.founding(cluster, Entries.configuration(environment.wallNanos(), first));
         write(founding, () -> {
             if (isInCluster()) {
-                forget(); // An operator has added this node to another one meanwhile.
+                forget(); // An operator has meanwhile added this node to another cluster.
             } else {
                 LOG.info(
                         "founding a cluster of {} nodes: {}",
@@ -328,7 +335,7 @@ public final class Forming {
         host.found(founding.cluster(), founding.first(), this::forget);
     }
 
-    /** Nobody hears of a decision before it is on disk. */
+    /** Writes a decision to disk; other nodes learn of the decision only after it is durable. */
     private void write(Pledge next, Runnable then) {
         writing = true;
         host.write(() -> file.write(next), () -> {
@@ -338,13 +345,13 @@ public final class Forming {
         });
     }
 
-    /** The cluster is in the node file: nothing else is needed now. */
+    /** Deletes the promise file, which is not needed once the cluster's id is in the node file. */
     private void forget() {
         pledge = null;
         host.write(file::delete, () -> {});
     }
 
-    // ---- for people
+    // ---- status for operators
 
     private String awaited(@Nullable Pledge current) {
         if (current != null) {
@@ -361,12 +368,15 @@ public final class Forming {
                 : "this node waits for " + found + " to agree on a cluster";
     }
 
-    /** Which nodes this one waits for; empty if it belongs to a cluster, or only looks for one. Any thread. */
+    /**
+     * Describes which nodes this node waits for; empty if it belongs to a cluster or only wants to join one.
+     * Thread-safe.
+     */
     public String awaits() {
         return note.text();
     }
 
-    /** Stops looking and being announced. */
+    /** Stops discovering other nodes and announcing this node. */
     public void stop() {
         stopped = true;
         discoveries.forEach(Discovery::close);

@@ -5,57 +5,57 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What a node without a cluster does next, so that those that find each other form exactly one. Pure: no threads, clocks
- * or messages.
+ * Decides the next step of a node without a cluster, so that nodes that discover each other create exactly one cluster.
+ * A pure function: no threads, clocks or messages.
  *
- * <p>A node promises the node with the lowest id that it sees never to create a cluster, and to wait for that node's. A node
- * that has enough promises, and has made none, creates the cluster.
- * Each step is on disk before anybody hears of it. What a node sees may be old or
- * incomplete: that costs time, not safety, as promises are never taken back. They only go to lower ids, so there is no
- * circle. Two founders would need the promises of two separate groups: there can be only one while fewer than twice the
- * expected number of empty directories ever start under one name.
+ * <p>A node promises the node with the lowest store id that it sees never to create a cluster, and to wait for that
+ * node's cluster. A node that has received enough promises, and has made none, creates the cluster. Each step is on
+ * disk before another node learns of it. A node's knowledge may be stale or incomplete; that costs time but not safety,
+ * because promises are never withdrawn. Promises go only to lower ids, so they form no cycle. Two founders would need
+ * promises from two disjoint groups, so there is only one founder as long as fewer than twice the expected number of
+ * empty directories ever start under one name.
  */
 final class Pact {
     private Pact() {}
 
     /**
-     * Where a node stands.
+     * A node's state in the bootstrap election.
      *
-     * @param store its store id; never 0
-     * @param isMember whether it belongs to a cluster
-     * @param promisedTo the store whose cluster it waits for; 0 for none
+     * @param store the node's store id; never 0
+     * @param isMember whether the node belongs to a cluster
+     * @param promisedTo the store id of the node whose cluster this node waits for; 0 for none
      */
     record Standing(long store, boolean isMember, long promisedTo) {}
 
-    /** What to do next. */
+    /** The next step of a bootstrapping node. */
     sealed interface Step {}
 
-    /** Nothing, until something else is seen. */
+    /** Do nothing until more is known about the other nodes. */
     record Wait() implements Step {}
 
-    /** Join the cluster that is there. */
+    /** Join the cluster that already exists. */
     record Join() implements Step {}
 
     /**
-     * Promise.
+     * Promise another node to wait for its cluster and never to create one.
      *
-     * @param to store id
+     * @param to the store id of the node that receives the promise
      */
     record Promise(long to) implements Step {}
 
     /**
-     * Found a cluster.
+     * Create a cluster with the nodes that have promised to this node.
      *
      * @param with store ids of the other members
      */
     record Found(List<Long> with) implements Step {}
 
     /**
-     * Decides.
+     * Decides the next step of a node from its knowledge of the other nodes.
      *
-     * @param self not a member
-     * @param expect how many nodes are to form a cluster
-     * @param others what is known of the others, each once
+     * @param self the state of the deciding node, which is not a member of a cluster
+     * @param expect the number of nodes expected in the new cluster
+     * @param others the last known state of each other node
      * @return the next step
      */
     static Step next(Standing self, int expect, Collection<Standing> others) {
@@ -63,7 +63,7 @@ final class Pact {
             return new Join();
         }
         if (self.promisedTo() != 0) {
-            // Whom this one waits for may wait for another.
+            // If the awaited node has itself promised to a third node, pass the promise on to that third node.
             return others.stream()
                     .filter(other -> other.store() == self.promisedTo() && other.promisedTo() != 0)
                     .findFirst()

@@ -4,10 +4,13 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Says which nodes this one waits for, to clients and health checks. Logged when it changes, and rarely otherwise. */
+/**
+ * The text that tells clients and health checks which nodes this bootstrapping node waits for. The text is logged when
+ * it changes, and every ten minutes otherwise.
+ */
 final class WaitingNote {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
-    /** Nodes that start at the same time find each other one after another: not each is worth a line. */
+    /** Nodes that start together discover each other one by one, so changes are logged at most this often. */
     private static final long CHANGED = TimeUnit.SECONDS.toNanos(5);
 
     private static final long UNCHANGED = TimeUnit.MINUTES.toNanos(10);

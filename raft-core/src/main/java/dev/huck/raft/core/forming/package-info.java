@@ -1,2 +1,2 @@
-/** How nodes that start with empty directories find each other and form one cluster, never two. */
+/** Cluster bootstrap: nodes that start with empty directories discover each other and create exactly one cluster. */
 package dev.huck.raft.core.forming;

@@ -33,8 +33,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's side of nodes joining and leaving. A new node sends the request, as only it knows its store id. If an
- * operator adds nodes by address, the leader invites them to send one. Loop stage only.
+ * Handles, on the leader, requests to add, update and remove members. A new node sends its own join request, because
+ * only that node knows its store id. If an operator adds nodes by address, the leader invites those nodes to send a
+ * join request. Runs only on the event-loop thread.
  */
 public final class Admissions {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
@@ -56,12 +57,10 @@ public final class Admissions {
     private long requests;
 
     /**
-     * Creates the object.
-     *
-     * @param self as this node describes itself
-     * @param core takes events, within a turn of the loop
-     * @param turns runs a task in a separate turn
-     * @param answers whether a member responds, if this node leads
+     * @param self this node's description of itself
+     * @param core passes an event to the consensus core, within the current event-loop iteration
+     * @param turns runs a task in a later event-loop iteration
+     * @param answers tells whether a member responds to this node as its leader
      */
     public Admissions(
             Stage stage,
@@ -81,18 +80,18 @@ public final class Admissions {
     // ---- requests by nodes
 
     /**
-     * A node asks to join, or announces its current address.
+     * Handles a node's request to join, or a member's announcement of its current address.
      *
-     * @param cluster the sender's cluster; 0 for none
+     * @param cluster the sender's cluster id; 0 for none
      */
     public void requested(JoinRequest request, long cluster, View view) {
         Member newcomer = request.member();
         if (newcomer.storeId() == self.storeId()) {
-            return; // Its own call to silent members, passed on by one that is not silent.
+            return; // This leader's own announcement to unresponsive members has been forwarded back to it.
         }
         if (cluster != 0 && peers.clusterId() != 0 && cluster != peers.clusterId()) {
-            // It would be a member here that follows another cluster's leader. For example, it may belong to the
-            // cluster that force-config split this one off from.
+            // The node would become a member here while following another cluster's leader. For example, it may belong
+            // to the cluster from which force-config split this one off.
             reply(
                     newcomer,
                     false,
@@ -102,7 +101,7 @@ public final class Admissions {
             return;
         }
         Member there = view.configuration().member(newcomer.storeId());
-        // It may be a member although this node's log does not say so: that may be lost, or behind.
+        // The sender may be a member although this node's log does not list it, as the log may be lost or behind.
         boolean isOfThisCluster = cluster != 0 && cluster == peers.clusterId();
         if (isOfThisCluster) {
             peers.met(newcomer);
@@ -114,8 +113,8 @@ public final class Admissions {
                 return;
             }
             if (!request.passedOn() && isOfThisCluster) {
-                // All nodes may have moved at once and learn the new addresses only from these messages. This node may
-                // be the only one whose new address all others were told, so pass the message on to all.
+                // All nodes may have moved at once, and learn the new addresses only from these messages. This node may
+                // be the only one whose new address the others were given, so it forwards the message to all of them.
                 Set<Long> others = new TreeSet<>(peers.heard());
                 view.configuration().members().forEach(member -> others.add(member.storeId()));
                 for (long other : others) {
@@ -128,11 +127,12 @@ public final class Admissions {
             return;
         }
         if (newcomer.part() == Part.VOTER && there != null && there.equals(newcomer.as(there.part()))) {
-            reply(newcomer, true, self.address()); // It had not heard from a leader for a while; its entry is correct.
+            reply(newcomer, true, self.address()); // The member had only lost contact with the leader; its configuration entry is correct.
             return;
         }
         if (newcomer.part() == Part.VOTER && there == null) {
-            // It announces its address, which is not a request to rejoin: it was removed and does not know yet.
+            // The sender announces its address, which is not a request to rejoin: it was removed and does not know that
+            // yet.
             reply(
                     newcomer,
                     false,
@@ -182,13 +182,13 @@ public final class Admissions {
                 "ERR a member with " + name + " exists, with another data directory: if that directory is lost, run"
                         + " RAFTREMOVEPEER " + there.nodeId() + " first, or start this node with --readmit";
         reply(newcomer, false, error);
-        declined(new JoinReply(newcomer.storeId(), false, error), newcomer.address()); // An operator may wait for it.
+        declined(new JoinReply(newcomer.storeId(), false, error), newcomer.address()); // Also fail an operator's pending request to add this node.
     }
 
     /**
      * Replaces a member whose directory is lost. The lost member is removed first, in a separate change: a cluster that
-     * does not wait for a dead member tolerates as many further failures as before, and if the new node never catches
-     * up, nothing is worse than after a removal. A member that still responds is not lost.
+     * does not count a dead member tolerates as many further failures as before, and if the new node never catches up,
+     * the result is no worse than a removal. A member that still responds is not replaced.
      */
     private void readmit(Member newcomer, List<Member> namesakes) {
         Member lost = namesakes.get(0);
@@ -221,7 +221,7 @@ public final class Admissions {
                         lost.nodeId(),
                         Long.toHexString(lost.storeId()),
                         newcomer.address());
-                turns.accept(() -> admit(newcomer, new Change.Add(newcomer))); // not within the current turn
+                turns.accept(() -> admit(newcomer, new Change.Add(newcomer))); // The next change must start in a later event-loop iteration.
             } else {
                 reply(newcomer, false, String.valueOf(problem.getMessage()));
             }
@@ -238,7 +238,10 @@ public final class Admissions {
         });
     }
 
-    /** A node that is catching up to become a voter continues to do so; other members only update their entry. */
+    /**
+     * Chooses the change for a join request: a new or still joining node is added, and any other member only has its
+     * address and versions updated.
+     */
     private static Change.Step step(Member newcomer, Configuration configuration) {
         Member there = configuration.member(newcomer.storeId());
         boolean comes = there == null || there.part() == Part.JOINING || there.part() == Part.AWAITED;
@@ -251,7 +254,7 @@ public final class Admissions {
         peers.send(newcomer.address(), 0, new JoinReply(newcomer.storeId(), accepted, message));
     }
 
-    /** An invited node refuses to join. */
+    /** Fails the operator's request if an invited node refuses to join. */
     public void declined(JoinReply reply, String sender) {
         ChangeRequest invitation = invited.get(sender);
         if (invitation != null && !reply.accepted()) {
@@ -262,7 +265,10 @@ public final class Admissions {
 
     // ---- requests by operators
 
-    /** Changes the membership. Invites new nodes, and continues once all of them have sent their identity. */
+    /**
+     * Changes the membership. New nodes are invited first, and the change continues once all of them have sent their
+     * identity.
+     */
     public void change(MembershipChange change, View view, long patienceNanos, CompletableFuture<Void> future) {
         if (view.leader() != self.storeId()) {
             future.completeExceptionally(notLeader(view));
@@ -313,7 +319,7 @@ public final class Admissions {
         }
     }
 
-    /** Withdraws the request's invitations; returns whether there were any. */
+    /** Withdraws the invitations of a request; returns whether there were any. */
     private boolean forget(ChangeRequest request) {
         return invited.values().removeIf(other -> other == request);
     }
@@ -350,13 +356,13 @@ public final class Admissions {
                 ", ", change.steps().stream().map(MembershipChange.Step::member).toList());
     }
 
-    /** Passes a change to the core. */
+    /** Submits a membership change to the consensus core. */
     public void change(Change change, Consumer<Effect.Changed> then) {
         changes.put(++requests, then);
         core.accept(new Event.ChangeMembers(requests, change));
     }
 
-    /** The core's answer to a change. */
+    /** Handles the consensus core's result of a membership change. */
     public void changed(Effect.Changed changed) {
         Consumer<Effect.Changed> then = changes.remove(changed.request());
         if (then != null) {
@@ -396,7 +402,7 @@ public final class Admissions {
         };
     }
 
-    /** Ends all requests that wait for invited nodes. */
+    /** Fails all requests that still wait for invited nodes. */
     public void stop(HuckException problem) {
         invited.values().forEach(request -> request.end(problem));
         invited.clear();

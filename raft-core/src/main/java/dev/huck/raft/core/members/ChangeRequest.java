@@ -20,15 +20,18 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A membership change requested by an operator. It may name new nodes by address alone, and waits until they have sent
- * their identity.
+ * A membership change requested by an operator. The change may name new nodes by address alone, and then waits until
+ * those nodes have sent their identity.
  */
 public final class ChangeRequest {
     final MembershipChange change;
     final CompletableFuture<Void> future;
     private final TreeMap<String, Member> newcomers = new TreeMap<>();
     private final Set<String> awaited = new TreeSet<>();
-    /** Store ids of the members that were named: while this waits, others may take their places. */
+    /**
+     * The store ids of the named members, fixed at the time of the request, because other nodes may take their ids or
+     * addresses while the request waits.
+     */
     private final Map<String, Long> meant = new HashMap<>();
 
     ChangeRequest(MembershipChange change, Configuration configuration, CompletableFuture<Void> future) {
@@ -45,7 +48,9 @@ public final class ChangeRequest {
         }
     }
 
-    /** @return what is wrong with the change in any configuration; null if nothing is */
+    /**
+     * @return the error if the change is invalid in every configuration; otherwise null
+     */
     @Nullable
     HuckException wrong() {
         for (MembershipChange.Step step : change.steps()) {
@@ -69,7 +74,7 @@ public final class ChangeRequest {
                         step -> step.kind() == Kind.ADD_LEARNER && step.member().equals(address));
     }
 
-    /** A node has sent its identity. */
+    /** Records the identity that an invited node has sent. */
     void introduced(Member newcomer) {
         if (awaited.remove(newcomer.address())) {
             newcomers.put(newcomer.address(), newcomer);
@@ -91,10 +96,10 @@ public final class ChangeRequest {
     }
 
     /**
-     * Converts the change for the core, once all identities are known.
+     * Converts the request into a change for the consensus core, once all identities are known.
      *
-     * @param configuration the one in force
-     * @return the change
+     * @param configuration the current configuration
+     * @return the change, with members named by store id
      * @throws HuckException.Rejected if a member is unknown
      */
     Change resolve(Configuration configuration) {
@@ -115,7 +120,7 @@ public final class ChangeRequest {
         if (newcomer == null) {
             throw new AssertionError("no identity received for " + step);
         }
-        // A node that was started as a learner remains one.
+        // A node that was started as a learner remains a learner.
         return new Change.Add(step.kind() == Kind.ADD_LEARNER ? newcomer.as(Part.LEARNER) : newcomer);
     }
 

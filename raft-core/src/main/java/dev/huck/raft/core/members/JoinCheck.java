@@ -12,11 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles {@code --join} on a node that already belongs to a cluster. Usually it is the one to join, and there is
- * nothing to do. But a node that was once started without the option has created its own cluster, and would accept
- * writes meant for the other one. So unless the address is a known member's, the node asks there for the cluster's id.
- * If it differs, a node without other members stops and keeps its data; one with other members stays in its cluster and
- * logs a warning. Loop stage only.
+ * Checks that a node which already has a cluster and is started with {@code --join} belongs to the cluster that the
+ * option names. Usually it does. But a node that was once started without the option has created its own cluster, and
+ * would accept writes meant for the other cluster. So unless the address is a known member's, the node asks that
+ * address for its cluster id. If the id differs, a node without other members stops and keeps its data; a node with
+ * other members stays in its cluster and logs a warning. Runs only on the event-loop thread.
  */
 public final class JoinCheck {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
@@ -34,11 +34,9 @@ public final class JoinCheck {
     private boolean answered;
 
     /**
-     * Creates the check.
-     *
      * @param self this node's store id
-     * @param contacts where it was told to join
-     * @param call an unguessable number, as the answer may stop the node
+     * @param contacts the addresses given with {@code --join}
+     * @param call an unguessable request id, because a forged answer could stop the node
      * @param failed called with the error that stops the node
      */
     public JoinCheck(
@@ -51,13 +49,14 @@ public final class JoinCheck {
         this.failed = failed;
     }
 
-    /** Asks once a second, for as long as joining would be tried. */
+    /** Asks the join addresses for their cluster id once a second, until the join timeout expires. */
     public void start(Configuration configuration, long patienceNanos) {
         boolean known = configuration.members().stream()
                 .filter(member -> member.storeId() != self)
                 .anyMatch(member -> contacts.addresses().contains(member.address()));
         if (!known) {
-            // If all nodes are given the same list, this may be the one that was to create the cluster.
+            // If all nodes are given the same list of addresses, this node may be the one that was meant to create the
+            // cluster.
             boolean isNamed = configuration.members().stream()
                     .anyMatch(member -> contacts.addresses().contains(member.address()));
             alone = configuration.members().size() == 1 && !isNamed;
@@ -88,9 +87,9 @@ public final class JoinCheck {
     }
 
     /**
-     * A node has answered.
+     * Compares the cluster id in a node's answer with this node's cluster id.
      *
-     * @param cluster the sender's cluster; 0 for none
+     * @param cluster the sender's cluster id; 0 for none
      */
     public void answered(RollCall.Answer answer, String sender, long cluster) {
         if (answer.call() != call || rounds == 0 || cluster == 0) {
@@ -98,7 +97,7 @@ public final class JoinCheck {
         }
         answered = true;
         if (cluster == peers.clusterId()) {
-            rounds = answer.storeId() == self ? rounds : 0; // The name may also resolve to this node.
+            rounds = answer.storeId() == self ? rounds : 0; // The host name may also resolve to this node itself; in that case keep asking.
             return;
         }
         rounds = 0;

@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's entry in the configuration up to date. A new node asks to join, as only it knows its store id. If
- * the configuration has another address or other versions for this node, it announces the current ones until they are
- * corrected. Loop stage only.
+ * Keeps this node's entry in the cluster configuration up to date. A new node asks to join, because only the node
+ * itself knows its store id. If the configuration has an outdated address or outdated versions for this node, the node
+ * announces the current values until the entry is corrected. Runs only on the event-loop thread.
  */
 public final class OwnPlace {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
@@ -46,25 +46,25 @@ public final class OwnPlace {
     private final Consumer<Throwable> failed;
 
     private @Nullable ContactPoints joining;
-    /** Members' addresses given to this node. */
+    /** The members' addresses from {@code --join} or {@code --discover}; null if neither option is given. */
     private @Nullable ContactPoints told;
 
-    /** Whether the cluster was formed by nodes that were told of each other. */
+    /** Whether this node was started with {@code --expect}, to bootstrap a cluster with other nodes. */
     private boolean wasFormed;
 
     private boolean readmit;
-    /** The last request that this node sent; null once it was carried out. */
+    /** The last join request that this node sent; null once a configuration lists this node. */
     private @Nullable JoinRequest request;
 
     private String answer = "no answer";
     private int requests;
-    /** The number of requests after which this node was first refused; 0 if it was not. */
+    /** The number of join requests sent when the first refusal arrived; 0 if there was no refusal. */
     private int refusedAfter;
-    /** Whether the cluster has added this node. It may not have the entry that says so yet. */
+    /** Whether the cluster has added this node. The configuration entry may not have reached this node yet. */
     private boolean isAccepted;
-    /** Whether a leader has said that an entry which adds this node is committed. */
+    /** Whether a leader has confirmed that the entry which adds this node is committed. */
     private boolean wasAdded;
-    /** Whether a configuration has named this node since it started. */
+    /** Whether any configuration has listed this node since it started. */
     private boolean wasNamed;
 
     private long giveUpAt;
@@ -74,11 +74,9 @@ public final class OwnPlace {
     private boolean stopped;
 
     /**
-     * Creates the object.
-     *
-     * @param self as the node describes itself
-     * @param view returns the core's current view
-     * @param propose takes a change if this node leads
+     * @param self this node's description of itself
+     * @param view returns the consensus core's current status
+     * @param propose proposes a membership change; called only while this node is the leader
      * @param failed called with the error that stops the node
      */
     public OwnPlace(
@@ -98,7 +96,7 @@ public final class OwnPlace {
         this.failed = failed;
     }
 
-    /** Starts: joins a cluster, or announces this node's address and versions, if needed. */
+    /** Asks to join a cluster, or announces this node's address and versions, if either is needed. */
     public void start(Options options) {
         Configuration configuration = view.get().configuration();
         told = contacts(options, options.join().filter(address -> !address.equals(self.address())));
@@ -114,7 +112,7 @@ public final class OwnPlace {
         } else if (options.join().isPresent() || options.discover().isPresent()) {
             joining = contacts(options, options.join());
             readmit = options.readmit();
-            // Nodes that form a cluster together don't know how long the others will take.
+            // Nodes that bootstrap a cluster together can't know when the others will start, so they have no timeout.
             long patience =
                     options.expect() > 0 ? FOR_EVER : options.joinTimeout().toNanos();
             giveUpAt = environment.nanoTime() + patience;
@@ -148,9 +146,9 @@ public final class OwnPlace {
     // ---- joining
 
     /**
-     * Repeats the request, with increasing pauses, until the cluster has accepted or refused this node, or time is up.
-     * Only a committed configuration counts: another may be lost together with its leader, and then no other node knows
-     * this one.
+     * Repeats the join request with growing pauses until the cluster accepts or refuses this node, or the join timeout
+     * expires. Only a committed configuration counts: an uncommitted one may be lost together with its leader, and then
+     * no other node knows this node.
      */
     private void askToJoin() {
         ContactPoints contacts = joining;
@@ -164,7 +162,7 @@ public final class OwnPlace {
             return;
         }
         if (!isNamed && wasNamed && wasAdded) {
-            joining = null; // An operator has removed it since it last looked.
+            joining = null; // An operator has removed this node since the last check.
             return;
         }
         if (!isNamed && environment.nanoTime() - giveUpAt > 0) {
@@ -189,7 +187,7 @@ public final class OwnPlace {
         return next;
     }
 
-    /** A leader wants to know whether this node's request still holds. */
+    /** Answers a leader that asks whether this node's join request is still valid. */
     public void confirm(Confirm question, String leader) {
         JoinRequest wish = request;
         if (wish != null && question.storeId() == self.storeId()) {
@@ -207,21 +205,21 @@ public final class OwnPlace {
         return retry;
     }
 
-    /** The cluster's answer to a request to join. */
+    /** Handles the cluster's reply to a join request. */
     public void replied(JoinReply reply) {
         if (reply.storeId() != self.storeId()) {
             return;
         }
         wasAdded |= reply.accepted();
-        isAccepted |= reply.accepted() || view.get().leader() != 0; // A leader only speaks to members.
+        isAccepted |= reply.accepted() || view.get().leader() != 0; // A leader sends messages only to members, so a known leader implies acceptance.
         if (reply.accepted() || (joining != null && isAccepted)) {
-            return; // A refusal that comes after that is late: it answers an earlier start of this node.
+            return; // A refusal that arrives after acceptance is stale: it answers an earlier start of this node.
         }
         if (joining != null) {
-            // Only an error about the request itself is final. A leader lost meanwhile (UNKNOWN) is not: the request is
-            // repeated.
+            // Only an error about the request itself is final. After other errors, such as a lost leader (UNKNOWN), the
+            // request is repeated.
             if (reply.message().startsWith(REFUSED) && (refusedAfter == 0 || refusedAfter == requests)) {
-                refusedAfter = requests; // It may answer an earlier start of this node: ask once more.
+                refusedAfter = requests; // The refusal may answer an earlier start of this node, so ask once more.
             } else if (reply.message().startsWith(REFUSED)) {
                 joining = null;
                 failed.accept(new HuckException.StartFailed(
@@ -255,7 +253,7 @@ public final class OwnPlace {
 
     // ---- as a member
 
-    /** The configuration in force has changed. */
+    /** Called when the cluster configuration has changed; starts announcing if this node's entry is outdated. */
     public void configurationChanged(Configuration configuration) {
         if (configuration.member(self.storeId()) != null) {
             request = null;
@@ -264,7 +262,10 @@ public final class OwnPlace {
         }
     }
 
-    /** Announces this node until the configuration is correct: messages may be lost, and a correction truncated. */
+    /**
+     * Announces this node until its configuration entry is correct, because messages may be lost and a correcting log
+     * entry may be truncated.
+     */
     private void announce() {
         if (isMisplaced()) {
             speak();
@@ -275,7 +276,7 @@ public final class OwnPlace {
         if (!announcing) {
             announcing = true;
             retry = FIRST_RETRY;
-            stage.execute(this::announceOnce); // Not now: the core's effects are still being carried out.
+            stage.execute(this::announceOnce); // Deferred, because the consensus core's effects are still being executed.
         }
     }
 
@@ -285,7 +286,9 @@ public final class OwnPlace {
                 && !(me.address().equals(self.address()) && me.versions().equals(self.versions()));
     }
 
-    /** Most nodes find their leader before this first runs. */
+    /**
+     * Checks periodically whether this node must announce itself. Most nodes find their leader before the first check.
+     */
     private void lookAround() {
         if (!stopped) {
             if (isLost()) {
@@ -298,9 +301,10 @@ public final class OwnPlace {
     }
 
     /**
-     * Members that moved at the same time as all others may still look for the cluster where it was. One of them may be
-     * at the address that this node was told: it answers, and passes the message on. And nodes that were to form the cluster, too,
-     * may have started after that, and know none of its members.
+     * Announces this node at the join addresses, for two kinds of node. Members that moved at the same time as all
+     * others may still look for the cluster at its old addresses; one of them may be at a join address, and forwards
+     * the announcement. And nodes that should have taken part in the bootstrap may have started late, and know no
+     * member.
      */
     private void callOthers() {
         View seen = view.get();
@@ -318,10 +322,10 @@ public final class OwnPlace {
     }
 
     /**
-     * Whether this node has no leader. Maybe no leader can find it: all nodes may have moved at once; its address may
-     * be in an entry of its own log that was never committed; or it moved before its log reached the entry with its
-     * address. A node whose log says that it was removed stays silent, unless it was told where the cluster is: it may
-     * have been added again since. This announces it, but does not ask to join.
+     * Whether this node has no leader and should announce itself. A leader may be unable to reach it: all nodes may
+     * have moved at once; its address may be only in an uncommitted entry of its own log; or it moved before its log
+     * reached the entry with its address. A node whose log says that it was removed stays silent unless it has join
+     * addresses, in which case it may have been added again. An announcement is not a request to join.
      */
     private boolean isLost() {
         View seen = view.get();
@@ -337,8 +341,8 @@ public final class OwnPlace {
         if (seen.leader() == self.storeId()) {
             propose.accept(Change.of(new Change.Update(self.storeId(), self.address(), self.versions())));
         } else {
-            // Sent as a voter, which a joining node never does. So if this node was removed, it is not taken for a
-            // request to rejoin.
+            // The announcement names this node as a voter, which a join request never does. So the leader can't mistake
+            // a removed node's announcement for a request to rejoin.
             JoinRequest here = request(
                     joining != null
                             ? new JoinRequest(self, false, readmit)
@@ -352,7 +356,7 @@ public final class OwnPlace {
         stage.schedule(nextRetry(), this::announceOnce);
     }
 
-    /** Sends to the next member, and to the next address that this node was told; they pass the message on. */
+    /** Sends the announcement to the next member and to the next join address; the receivers forward it. */
     private void announceToNext(Configuration configuration, JoinRequest here) {
         List<Member> others = configuration.members().stream()
                 .filter(member -> member.storeId() != self.storeId())

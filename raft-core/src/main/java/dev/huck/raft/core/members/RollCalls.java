@@ -20,14 +20,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Asks every member for its state. Each answers for itself, as no node, not even the leader, knows the state of all
- * others. Loop stage only.
+ * Polls every member for its status. Each member answers for itself, because no node, not even the leader, knows the
+ * state of all others. Runs only on the event-loop thread.
  */
 public final class RollCalls {
     private static final long PATIENCE = TimeUnit.SECONDS.toNanos(1);
-    /** State of a member that does not answer in time, in Finn's spelling. */
+    /** The state reported for a member that does not answer in time, spelled as in the Go framework Finn. */
     private static final String TIMEOUT = "Timeout";
-    /** State if another directory or cluster answers at the address. */
+    /** The state reported if a node with another data directory or cluster answers at a member's address. */
     private static final String INVALID = "Invalid";
 
     private final Stage stage;
@@ -38,20 +38,18 @@ public final class RollCalls {
     private final Map<Long, Inquiry> inquiries = new HashMap<>();
     private long lastCall;
 
-    /** A roll call in progress: the members that have not answered, and the states of the others. */
+    /** A status poll in progress: the members that have not answered yet, and the states of those that have. */
     private record Call(
             Map<String, Member> missing,
             Map<String, String> states,
             CompletableFuture<List<Map.Entry<String, String>>> future) {}
 
-    /** One member that was asked for figures. */
+    /** A pending request for one member's metrics. */
     private record Inquiry(Member member, CompletableFuture<Optional<MemberReport>> future) {}
 
     /**
-     * Creates the object.
-     *
-     * @param figures returns what this node tells others of itself
-     * @param lastCall above the numbers of this node's earlier processes, whose answers may still be on their way
+     * @param figures returns the metrics that this node reports to other members
+     * @param lastCall a request id above those of this node's earlier processes, whose answers may still be in flight
      */
     public RollCalls(Stage stage, Peers peers, long self, Supplier<Map<String, Long>> figures, long lastCall) {
         this.lastCall = lastCall;
@@ -62,7 +60,7 @@ public final class RollCalls {
     }
 
     /**
-     * Starts a roll call.
+     * Asks all members for their state.
      *
      * @param future completed within a second with address and state of each member, sorted by address
      */
@@ -87,10 +85,10 @@ public final class RollCalls {
     }
 
     /**
-     * Asks one member for its figures.
+     * Asks one member for its metrics.
      *
-     * @param address the member's
-     * @param future completed within a second; empty if it does not answer
+     * @param address the member's address
+     * @param future completed within a second; with an empty value if the member does not answer
      */
     public void ask(
             String address, Configuration configuration, Role role, CompletableFuture<Optional<MemberReport>> future) {
@@ -112,12 +110,12 @@ public final class RollCalls {
         }
     }
 
-    /** Answers another node's question. */
+    /** Answers another node's status request. */
     public void asked(Question question, String sender, Role role) {
         peers.send(sender, 0, new Answer(question.call(), self, role, question.detailed() ? figures.get() : Map.of()));
     }
 
-    /** A node has answered. */
+    /** Records a node's answer to a status request. */
     public void answered(Answer answer, String sender, boolean sameCluster) {
         Inquiry inquiry = inquiries.get(answer.call());
         if (inquiry != null

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Pending requests to transfer leadership, to any voter or to a given one. Loop stage only. */
+/** Pending requests to transfer leadership, to any voter or to a given voter. Runs only on the event-loop thread. */
 public final class Transfers {
     private final Stage stage;
     private final Raft raft;
@@ -96,7 +96,7 @@ public final class Transfers {
                 + " must not be recovering; this node continues to lead";
     }
 
-    /** Whether somebody has asked for a transfer that is under way. */
+    /** Whether a requested leadership transfer is in progress. */
     public boolean isUnderWay() {
         return !waiting.isEmpty();
     }

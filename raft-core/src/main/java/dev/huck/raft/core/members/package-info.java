@@ -1,2 +1,2 @@
-/** Joining, leaving, moving, and transferring leadership. */
+/** Cluster membership: nodes that join, leave or change their address, status polls, and leadership transfers. */
 package dev.huck.raft.core.members;

@@ -7,16 +7,16 @@ import dev.huck.raft.core.message.PeerMessage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages received from peers that the loop has not taken yet. Limited in bytes for each kind, so that no kind takes
- * another's room; messages beyond the limit are dropped, as a network might. A message of any size is accepted if no
- * other of its kind waits. Thread-safe.
+ * Limits the bytes of peer messages that wait for the event loop. Each kind of message has its own limit, so that one
+ * kind can't crowd out another; messages beyond the limit are dropped, as a network might drop them. A message of any
+ * size is accepted if no other message of its kind is waiting. Thread-safe.
  */
 public final class Arrivals {
     static final long CONTROL_BYTES = 16 << 20;
-    /** Memory of a message beside its frame's bytes. */
+    /** The estimated memory that a message needs in addition to the bytes of its frame. */
     static final long OVERHEAD = 128;
 
-    /** Waiting messages of one kind. */
+    /** The byte limit and current usage of one kind of waiting message. */
     private static final class Waiting {
         final long most;
         long bytes;
@@ -26,30 +26,33 @@ public final class Arrivals {
             this.most = most;
         }
 
-        /** Excludes a message that is alone, as it is accepted whatever its size. */
+        /**
+         * Returns the bytes that must stay within the limit. A single waiting message counts as 0, because it is
+         * accepted whatever its size.
+         */
         long counted() {
             return messages == 1 ? 0 : bytes;
         }
     }
 
-    /** Entries and snapshot chunks, which their sender repeats. */
+    /** The quota for log entries and snapshot chunks, which the sender retransmits if they are dropped. */
     private final Waiting repeated;
     /**
-     * Clients' commands and their replies. Dropping one ends its link, and the outcome of what is in progress there is
-     * unknown.
+     * The quota for forwarded commands and their replies. Dropping such a message closes its forwarding link, and the
+     * commands in flight on that link get an unknown outcome.
      */
     private final Waiting forwarded;
-    /** Everything else is small: votes, replies, heartbeats. Tens of thousands fit. */
+    /**
+     * The quota for all other messages, which are small: votes, acknowledgements and heartbeats. Tens of thousands fit.
+     */
     private final Waiting control = new Waiting(CONTROL_BYTES);
 
-    /** A message that waits for the loop, and what it is counted as. */
+    /** A message that waits for the event loop, with the quota and the bytes that it is charged. */
     public record Arrived(Waiting among, long bytes, Object item) {}
 
     /**
-     * Creates the object.
-     *
-     * @param window bytes of the messages that a peer sends before it waits for an answer; twice that fits, as another sender's may
-     *     arrive at the same time
+     * @param window the bytes that a peer sends before it waits for an acknowledgement; twice that amount fits, as a
+     *     second sender's messages may arrive at the same time
      * @param budget bytes of commands that this node may hold
      */
     public Arrivals(long window, long budget) {
@@ -58,12 +61,12 @@ public final class Arrivals {
     }
 
     /**
-     * Accepts a message, if there is room.
+     * Accepts a message if its quota has capacity.
      *
-     * @param message from a peer
-     * @param frame bytes of its frame
-     * @param item what the loop will take
-     * @return what to pass to {@link #take}; null if the message is dropped
+     * @param message the message from a peer
+     * @param frame the size of the message's frame in bytes
+     * @param item the object that the event loop will process
+     * @return the handle to pass to {@link #take}; null if the message is dropped
      */
     public synchronized @Nullable Arrived admit(PeerMessage message, int frame, Object item) {
         Waiting among = among(message);
@@ -87,24 +90,27 @@ public final class Arrivals {
         return carries ? forwarded : control;
     }
 
-    /** Returns the item, which no longer counts. */
+    /** Releases a message's bytes from its quota and returns the item to process. */
     public synchronized Object take(Arrived arrived) {
         arrived.among.messages--;
         arrived.among.bytes -= arrived.bytes;
         return arrived.item;
     }
 
-    /** The waiting bytes. */
+    /** Returns the bytes of all waiting messages. */
     public synchronized long bytes() {
         return repeated.bytes + forwarded.bytes + control.bytes;
     }
 
-    /** The maximum, except for a message that is alone of its kind. */
+    /**
+     * Returns the sum of the byte limits. Only a message that is the single waiting one of its kind can exceed its
+     * limit.
+     */
     public long limit() {
         return repeated.most + forwarded.most + control.most;
     }
 
-    /** For invariant checks. */
+    /** Returns the bytes of each kind of message, for invariant checks. */
     public synchronized NodeView.Arrived view() {
         return new NodeView.Arrived(repeated.counted(), forwarded.counted(), control.counted());
     }

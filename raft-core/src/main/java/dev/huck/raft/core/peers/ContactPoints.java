@@ -15,9 +15,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Addresses at which a node looks for its cluster: all that it was given, and all that their names resolve to, one
- * after another. A name may resolve to members that are gone, to other nodes that look for the cluster, to this node,
- * or to nothing yet. So names are resolved again in each round. Loop stage only.
+ * The addresses at which a node looks for its cluster: the configured addresses and all addresses that their host names
+ * resolve to, tried in turn. A name may resolve to members that are gone, to other joining nodes, to this node, or to
+ * nothing yet. So the names are resolved again in each round. Runs only on the event-loop thread.
  */
 public final class ContactPoints {
     private final List<String> addresses;
@@ -28,11 +28,9 @@ public final class ContactPoints {
     private boolean nowhere;
 
     /**
-     * Creates the object.
-     *
-     * @param addresses host:port of each, separated by commas; may be empty
-     * @param places resolves an address
-     * @param found returns host:port of members that were found in other ways
+     * @param addresses a comma-separated list of host:port; may be empty
+     * @param places resolves a host name to all of its addresses
+     * @param found returns the host:port of members found by discovery
      */
     public ContactPoints(
             String addresses,
@@ -48,7 +46,7 @@ public final class ContactPoints {
         this.stage = stage;
     }
 
-    /** The addresses as given. */
+    /** Returns the addresses as configured, without resolving them. */
     public List<String> addresses() {
         return addresses;
     }
@@ -63,7 +61,7 @@ public final class ContactPoints {
         return addresses.isEmpty() ? "an address found by --discover" : String.join(", ", addresses);
     }
 
-    /** Passes the next address on, once it is known; does nothing while no name can be resolved. */
+    /** Passes the next address to an action, once it is resolved; does nothing while no name can be resolved. */
     public void next(Consumer<String> ask) {
         if (!round.isEmpty()) {
             ask.accept(round.remove());
@@ -77,7 +75,7 @@ public final class ContactPoints {
         });
     }
 
-    /** Passes all addresses on, once they are known. */
+    /** Passes every address to an action, once the names are resolved. */
     public void all(Consumer<String> ask) {
         resolve(all -> all.forEach(ask));
     }

@@ -7,21 +7,21 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Messages of members whose new incarnation is not on disk yet. Limited in number per member and in bytes overall. More
- * are dropped, as a network might; senders repeat what matters.
+ * Buffers the messages of members whose new incarnation is not recorded on disk yet. The buffer is limited in messages
+ * per member and in total bytes. Further messages are dropped, as a network might drop them; senders retransmit
+ * important messages.
  */
 final class EarlyMessages {
-    /** Maximum messages per member. */
     static final int MOST = 64;
-    /** Maximum bytes of all members. */
+    /** The maximum bytes buffered for all members together. */
     static final long MOST_BYTES = 1 << 20;
-    /** Memory of a message beside its entries or snapshot chunk. */
+    /** The estimated memory that a message needs in addition to its entries or snapshot chunk. */
     static final long OVERHEAD = 128;
 
     private final Map<Long, List<Message>> messages = new HashMap<>();
     private long bytes;
 
-    /** Keeps a message, if there is room. */
+    /** Buffers a message, or drops it if a limit is reached. */
     void keep(long from, Message message) {
         List<Message> before = messages.computeIfAbsent(from, any -> new ArrayList<>());
         long cost = cost(message);
@@ -43,7 +43,7 @@ final class EarlyMessages {
         return kept;
     }
 
-    /** The bytes of all kept messages. */
+    /** Returns the bytes of all buffered messages. */
     long bytes() {
         return bytes;
     }

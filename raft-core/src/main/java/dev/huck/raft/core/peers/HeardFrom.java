@@ -9,17 +9,19 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The addresses from which stores have sent messages. Keeps those of all members and of some others, which may be about
- * to join; beyond that, the longest silent ones are dropped. Thread-safe.
+ * The address from which each node last sent a message, by store id. The cache keeps all members and a limited number
+ * of other nodes, which may be about to join; of those, the least recently heard are evicted first. Thread-safe.
  */
 final class HeardFrom {
-    /** How many stores other than members are kept. */
     static final int OTHERS = 64;
 
-    /** The last one heard comes last. */
+    /** Ordered from the least to the most recently heard node. */
     private final Map<Long, String> addresses = new LinkedHashMap<>();
 
-    /** That one. Most messages come from the same node as the one before. */
+    /**
+     * The store id of the most recent sender. It is cached because most messages come from the same node as the
+     * previous message.
+     */
     private long newest;
 
     private @Nullable String newestAddress;

@@ -21,12 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the newest incarnation of each member's directory. An old backup, a copied directory and a machine that was
- * rolled back all return with a known or lower number. They have forgotten promises made since, so their messages are
- * ignored, and they are told and stop. A new incarnation is on disk before any of its messages is acted on. Each
- * message names the recorded incarnation of its receiver. A directory counts up at its next start only if its own has
- * been named, so a copy can't get ahead by being started while nobody listens. A copy of the newest incarnation that
- * runs beside the original is recognised by its address ({@link Places}). Loop stage only, unless stated otherwise.
+ * Tracks the newest incarnation (start count and run id) of each member's data directory. A restored backup, a copied
+ * directory and a rolled-back virtual machine all return with a known or lower number. Such nodes have forgotten later
+ * votes and acknowledgements, so their messages are ignored, and they are notified and stop. A new incarnation is on
+ * disk before any of its messages is processed. Each message echoes the recorded incarnation of its receiver. A
+ * directory increments its number at the next start only if a peer has echoed its current incarnation, so a copy can't
+ * overtake the original by being restarted in isolation. A copy of the newest incarnation that runs beside the original
+ * is recognised by its address ({@link Places}). Runs only on the event-loop thread, unless stated otherwise.
  */
 public final class Incarnations {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
@@ -45,7 +46,7 @@ public final class Incarnations {
     private final Map<Long, Incarnation> refused = new HashMap<>();
     private boolean isTold;
 
-    /** A member's incarnation that is being recorded. */
+    /** A member's new incarnation that is still being written to disk. */
     private record Held(Incarnation incarnation, Configuration configuration) {}
 
     public Incarnations(
@@ -66,7 +67,10 @@ public final class Incarnations {
         seen.putAll(record.seen());
     }
 
-    /** Whether this is the recorded, newest incarnation of its sender, at its known address. Thread-safe. */
+    /**
+     * Whether a message comes from the recorded, newest incarnation of its sender, at the sender's known address.
+     * Thread-safe.
+     */
     public boolean isKnown(Envelope envelope, Message message) {
         return envelope.incarnation().equals(seen.get(message.from()))
                 && places.isAt(message.from(), envelope.senderAddress());
@@ -83,7 +87,10 @@ public final class Incarnations {
         return early.bytes();
     }
 
-    /** Notes if a message names this node's own incarnation as recorded. Thread-safe. */
+    /**
+     * Records on disk that a peer has echoed this node's current incarnation, the first time a message does so.
+     * Thread-safe.
+     */
     public void echoed(Envelope envelope) {
         if (envelope.heard() == own.run() && heard.compareAndSet(false, true)) {
             records.accept(NodeRecord::withHeard, () -> {});
@@ -105,7 +112,7 @@ public final class Incarnations {
             deliver.accept(message);
         } else {
             held.put(from, new Held(claimed, configuration));
-            early.take(from); // Messages of its earlier incarnation no longer count.
+            early.take(from); // Discard the buffered messages of the member's earlier incarnation.
             early.keep(from, message);
             records.accept(
                     record -> record.withSeen(with(record.seen(), from, claimed, configuration)),
@@ -119,8 +126,8 @@ public final class Incarnations {
     }
 
     /**
-     * Whether a message comes from the member itself, not from an old copy or from a copy beside the running original.
-     * Stores that are not members are not checked.
+     * Whether a message comes from the member itself, not from an old copy of its directory or from a copy that runs
+     * beside the original. The addresses of non-members are not checked.
      */
     public boolean isHeard(Envelope envelope, long store, Configuration configuration) {
         Incarnation claimed = envelope.incarnation();
@@ -133,7 +140,10 @@ public final class Incarnations {
                 || places.admits(store, claimed, envelope.senderAddress(), configuration);
     }
 
-    /** A node has answered with its store id. It may be the original of a copy that speaks from another address. */
+    /**
+     * Handles a status answer. If it shows that a member still runs at its old address, the copy that sends from
+     * another address is refused.
+     */
     public void answered(RollCall.Answer answer, String sender) {
         Places.Claim copy = places.refuted(answer, sender);
         if (copy != null) {
@@ -142,19 +152,22 @@ public final class Incarnations {
         }
     }
 
-    /** If more stores are members than fit into the record, the last ones are not checked. */
+    /** Whether the node file has space for this member's incarnation. Members beyond its capacity are not checked. */
     private boolean hasRoom(long store, Configuration configuration) {
         return seen.size() < NodeRecord.MAX_SEEN
                 || seen.containsKey(store)
                 || seen.keySet().stream().anyMatch(other -> configuration.member(other) == null);
     }
 
-    /** A node without a configuration listens to every node that knows its store id. */
+    /** A node without a configuration treats every node that knows its store id as a member. */
     private static boolean isMember(long store, Configuration configuration) {
         return configuration.members().isEmpty() || configuration.member(store) != null;
     }
 
-    /** Drops former members first. */
+    /**
+     * Returns the recorded incarnations with one added or replaced. If the record is full, former members are dropped
+     * first.
+     */
     private static Map<Long, Incarnation> with(
             Map<Long, Incarnation> before, long store, Incarnation newest, Configuration configuration) {
         Map<Long, Incarnation> after = new TreeMap<>(before);
@@ -191,7 +204,10 @@ public final class Incarnations {
         peers.send(address, 0, new Outdated(from, claimed.number(), claimed.run(), newest.number()));
     }
 
-    /** Another node reports that this directory was opened again, or runs elsewhere. */
+    /**
+     * Stops this node when a peer reports that a newer incarnation of this directory exists, or that the original runs
+     * elsewhere.
+     */
     public void outdated(Outdated notice, String sender, Consumer<Throwable> failed) {
         boolean isMeant = notice.storeId() == self && own.equals(new Incarnation(notice.number(), notice.run()));
         if (isMeant && !isTold) {

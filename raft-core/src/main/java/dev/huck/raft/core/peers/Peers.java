@@ -31,11 +31,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows the addresses of nodes. Encodes messages as frames and sends them; decodes frames and accepts those meant for
- * this node.
+ * Sends and receives peer messages. Knows the nodes' addresses, encodes outgoing messages as frames, decodes incoming
+ * frames, and refuses those meant for another node or cluster.
  */
 public final class Peers implements Mail {
-    /** A node has only one group so far. */
+    /** The id of the Raft group; a node has exactly one group. */
     private static final long GROUP = 0;
 
     /** Maximum characters of an address: a DNS name has at most 253, followed by a port. */
@@ -43,7 +43,7 @@ public final class Peers implements Mail {
 
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
-    /** The names under which messages are counted. */
+    /** The metric name under which each type of message is counted. */
     private static final ClassValue<String> NAMES = new ClassValue<>() {
         @Override
         protected String computeValue(Class<?> type) {
@@ -116,7 +116,10 @@ public final class Peers implements Mail {
         heard = runOf;
     }
 
-    /** Sets what takes the address of a node that expects a member of another cluster here; called by the transport. */
+    /**
+     * Sets the listener that receives the sender's address when a message for a member of another cluster arrives here.
+     * The listener runs on the transport's thread.
+     */
     public void calledAsAnother(Consumer<String> listener) {
         calledAsAnother = listener;
     }
@@ -130,17 +133,19 @@ public final class Peers implements Mail {
         return clusterId;
     }
 
-    /** Joins a cluster: the first one that knows this node's store id. */
+    /** Sets the id of this node's cluster. A new node adopts the first cluster that addresses it by its store id. */
     public void join(long cluster) {
         clusterId = cluster;
     }
 
-    /** Sets what returns host:port of members that were found without being named; call before looking for contacts. */
+    /** Sets the supplier of the host:port of members found by discovery; call before creating contact points. */
     public void found(Supplier<? extends Collection<String>> members) {
         found = members;
     }
 
-    /** Returns the contact points for joining a cluster: host:port, or several separated by commas; may be empty. */
+    /**
+     * Returns the contact points for joining a cluster, given a comma-separated list of host:port, which may be empty.
+     */
     public ContactPoints contacts(String addresses, Stage stage) {
         return new ContactPoints(addresses, transport::places, () -> found.get(), stage);
     }
@@ -154,15 +159,15 @@ public final class Peers implements Mail {
     }
 
     /**
-     * Sends to a member at its address in the configuration, and also at the one it last sent from, if that differs. A
-     * member that has moved can't be reached at the old address, and without it there may be no quorum to record the
-     * new one.
+     * Sends a message to a member at its configured address, and also at the address it last sent from, if that
+     * differs. A member that has moved can't be reached at the old address, and without that member there may be no
+     * quorum to record the new address.
      */
     public void send(Message message) {
         send(message.to(), message);
     }
 
-    /** The same for any message. */
+    /** Sends any peer message to a member, at its configured address and at the address it last sent from. */
     public void send(long store, PeerMessage message) {
         Member member = configuration.member(store);
         String known = member == null ? null : member.address();
@@ -192,7 +197,7 @@ public final class Peers implements Mail {
         }
     }
 
-    /** Sends to the node at an address; receiver 0 for any node. */
+    /** Sends a message to an address. The receiver is a store id, or 0 for whichever node runs there. */
     public void send(String to, long receiver, PeerMessage message) {
         List<ByteBuffer> frame = PeerCodec.encodeInParts(
                 new Envelope(clusterId, GROUP, receiver, address, incarnation, heard.applyAsLong(receiver), message));
@@ -215,16 +220,16 @@ public final class Peers implements Mail {
             return Lane.APPEND;
         }
         if (message instanceof Forwarding) {
-            return Lane.APPEND; // in one lane, so that they rarely overtake each other
+            return Lane.APPEND; // All forwarding messages use one lane, so that they are rarely reordered.
         }
         return message instanceof Message.InstallSnapshot ? Lane.SNAPSHOT : Lane.CONTROL;
     }
 
     /**
-     * Decodes a frame on the transport's thread, and passes it on if it is meant for this node.
+     * Decodes a frame on the transport's thread, and passes the message on if it is meant for this node.
      *
      * @param speaks receives the sender's address, if the frame is for this node
-     * @return false if it is for another one
+     * @return false if the frame is meant for another node or cluster
      */
     public boolean received(byte[] frame, Consumer<String> speaks, BiConsumer<Envelope, PeerMessage> sink) {
         Envelope envelope;
@@ -270,7 +275,10 @@ public final class Peers implements Mail {
         return true;
     }
 
-    /** The sender of a message to this particular store; null for a message to any node at the address. */
+    /**
+     * Returns the sender's store id if the message is addressed to a particular store; null if it is meant for any node
+     * at the address.
+     */
     @Nullable
     private static Long sender(PeerMessage message) {
         if (message instanceof Message consensus) {

@@ -12,32 +12,30 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the address at which each member's directory runs. A copy made from a running node has that member's newest
- * incarnation, or a newer one, and differs from the original only in its address. So a member that speaks from a new
- * address is ignored at first: the old address is asked, and if the member answers there, it keeps its place. Loop
- * stage only, unless stated otherwise.
+ * Detects copies of a running member's data directory by their address. Such a copy has the member's newest
+ * incarnation, or a newer one, and differs from the original only in its address. So messages from a member's new
+ * address are ignored at first, and the old address is probed; if the member answers there, the node at the new address
+ * is a copy. Runs only on the event-loop thread, unless stated otherwise.
  */
 public final class Places {
     private final LongSupplier clock;
     private final Peers peers;
     private final Map<Long, String> known = new ConcurrentHashMap<>();
     private final Map<Long, Claim> claims = new HashMap<>();
-    /** Negative, as positive numbers are used by {@code RollCalls}. */
+    /** The last request id. The ids are negative, because {@code MemberStatusPoller} uses the positive ones. */
     private long lastCall;
 
     /**
-     * A member that speaks from a new address.
+     * An unconfirmed claim that a member has moved to a new address.
      *
-     * @param where the new address
-     * @param there the old address, which is asked
-     * @param since when it was first asked
+     * @param where the address from which the claim was sent
+     * @param there the member's previous address, which is probed
+     * @param since when the previous address was first probed
      */
     record Claim(long store, Incarnation incarnation, String where, String there, long since, long call) {}
 
     /**
-     * Creates the object.
-     *
-     * @param random any number, so that late answers to an earlier start of this node are recognised
+     * @param random seeds the request ids, so that late answers to an earlier start of this node are ignored
      */
     public Places(LongSupplier clock, Peers peers, long random) {
         this.clock = clock;
@@ -51,9 +49,10 @@ public final class Places {
     }
 
     /**
-     * Whether to accept a member at an address. If not, it will repeat its messages, and may be accepted then.
+     * Whether to accept messages of a member from an address. A refused member retransmits its messages, and may be
+     * accepted later.
      *
-     * @param claimed the incarnation that it claims
+     * @param claimed the incarnation that the sender claims
      */
     boolean admits(long store, Incarnation claimed, String address, Configuration configuration) {
         Member member = configuration.member(store);
@@ -74,9 +73,9 @@ public final class Places {
     }
 
     /**
-     * A node has answered.
+     * Checks whether a status answer shows that a member still runs at its old address.
      *
-     * @return the copy that speaks for this member from another address; null if there is none
+     * @return the claim of the copy that poses as this member from another address; null if there is none
      */
     @Nullable
     Claim refuted(RollCall.Answer answer, String sender) {
@@ -91,7 +90,7 @@ public final class Places {
         return null;
     }
 
-    /** Forgets former members. */
+    /** Forgets the addresses and claims of nodes that are not in the new configuration. */
     public void configuration(Configuration newest) {
         known.keySet().removeIf(store -> newest.member(store) == null);
         claims.keySet().removeIf(store -> newest.member(store) == null);

@@ -1,2 +1,5 @@
-/** Addresses and identities: sends messages to nodes, and distinguishes members from old copies of them. */
+/**
+ * Peer messaging and identity: sends messages to other nodes, and distinguishes members from copies of their data
+ * directories.
+ */
 package dev.huck.raft.core.peers;

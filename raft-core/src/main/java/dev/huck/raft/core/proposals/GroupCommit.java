@@ -4,21 +4,22 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.Raft;
 
 /**
- * Decides when waiting commands become an entry. Every entry costs each node a write, a sync and several wake-ups,
- * whatever its size. So commands that arrive while an entry is in progress go into the next one. That entry also waits
- * briefly for the clients that were just answered, as most of them send their next command at once: for as long as the
- * last entry took, but at most a tenth of a heartbeat. A single client never waits. Loop stage only.
+ * Decides when queued commands become a log entry. Every entry costs each node a write, a sync and several wake-ups,
+ * whatever its size. So commands that arrive while an entry is in flight go into the next entry. The next entry also
+ * waits briefly for the clients that were just answered, as most of them send another command at once: for as long as
+ * the last entry took, but at most a tenth of the heartbeat interval. A single client never waits. Runs only on the
+ * event-loop thread.
  */
 public final class GroupCommit {
-    /** The next entry does not wait for this fraction of the clients. */
+    /** The next entry does not wait for the slowest eighth of the clients. */
     private static final int STRAGGLERS = 8;
 
     private final Raft raft;
-    /** Number of commands in progress, and when the first of them was proposed. */
+    /** The number of commands in flight, and when the first of them was proposed. */
     private int travelling;
 
     private long leftAt;
-    /** How many clients the next entry waits for, and until when. */
+    /** How many commands the next entry waits for, and until when. */
     private int wanted;
 
     private long until;
@@ -27,7 +28,7 @@ public final class GroupCommit {
         this.raft = raft;
     }
 
-    /** Commands are proposed. */
+    /** Records that commands have been proposed. */
     public void leave(int commands, long now) {
         if (travelling == 0) {
             leftAt = now;
@@ -35,7 +36,10 @@ public final class GroupCommit {
         travelling += commands;
     }
 
-    /** Checks whether entries were committed. Called in every turn, so that the times are accurate. */
+    /**
+     * Checks whether the entries in flight were committed. Called in every event-loop iteration, so that the measured
+     * times are accurate.
+     */
     public void look(int waiting, long now) {
         if (travelling > 0 && !isUnderWay()) {
             wanted = waiting + travelling - travelling / STRAGGLERS;
@@ -49,7 +53,8 @@ public final class GroupCommit {
     }
 
     /**
-     * Whether commands should wait for the entry in progress; for a heartbeat at most, as a longer wait means trouble.
+     * Whether queued commands should wait for the entry in flight. They wait at most one heartbeat interval, as a
+     * slower commit indicates a fault.
      */
     public boolean waitsForCommit(long since, long now) {
         return leads() && isUnderWay() && now - since < heartbeat();
@@ -61,10 +66,10 @@ public final class GroupCommit {
     }
 
     /**
-     * How many more commands may arrive before the loop has to act, because the entry is full or enough clients have
-     * returned.
+     * Returns how many more commands may arrive before the event loop must wake up, because the entry is full or enough
+     * clients have sent again.
      *
-     * @param waiting commands that already wait; if there are none, no timer ends the wait for clients
+     * @param waiting the number of queued commands; if it is 0, no timer is set to end the wait for clients
      * @param full number of commands that fill an entry
      */
     public int patience(int waiting, int full, long now) {

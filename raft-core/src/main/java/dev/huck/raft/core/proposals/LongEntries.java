@@ -12,8 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes long entries on another stage, one at a time, and compresses them if wanted. Allocating hundreds of megabytes can
- * take most of an election timeout, and the loop could send no heartbeats meanwhile. Loop stage only.
+ * Encodes large log entries on a separate thread, one at a time, and optionally compresses them. Allocating hundreds of
+ * megabytes can take most of an election timeout, during which the event loop could send no heartbeats. Called only on
+ * the event-loop thread.
  */
 public final class LongEntries {
     private final Supplier<Stage> stages;
@@ -21,7 +22,7 @@ public final class LongEntries {
     private final Runnable admit;
     private @Nullable Stage stage;
 
-    /** The writes whose entry is being encoded, and how that is done. */
+    /** The writes whose entry is being encoded, and the parameters of that encoding. */
     private List<Request> begun = List.of();
 
     private List<? extends @Nullable Origin> begunOrigins = List.of();
@@ -30,12 +31,10 @@ public final class LongEntries {
     private byte @Nullable [] encoded;
 
     /**
-     * Creates an encoder.
-     *
-     * @param stages creates the stage that encodes commands, once there is a long entry. Nothing else may run there: no other
-     *     write is proposed in the meantime
-     * @param turns runs a task on the loop stage
-     * @param admit called when an entry is ready, and has to {@link #take} it; otherwise it is discarded
+     * @param stages creates the encoding thread when the first large entry arrives. No other work may run on that
+     *     thread, because no other write is proposed until the entry is encoded
+     * @param turns runs a task on the event loop
+     * @param admit called when an entry is ready; it must {@link #take} the entry, which is otherwise discarded
      */
     public LongEntries(Supplier<Stage> stages, Consumer<Runnable> turns, Runnable admit) {
         this.stages = stages;
@@ -49,8 +48,8 @@ public final class LongEntries {
     }
 
     /**
-     * Returns the entry of these writes, without stamp and seed; null if it is not ready yet. It is encoded again if a member has
-     * joined meanwhile that can't read origins or what is compressed.
+     * Returns the encoded entry of these writes, without timestamp and random seed; null if the entry is not ready yet.
+     * The entry is encoded again if a member that can't read origins or compressed entries has joined meanwhile.
      */
     public byte @Nullable [] take(
             List<Request> writes, List<Command> commands, List<? extends @Nullable Origin> origins, boolean compress) {
@@ -59,7 +58,7 @@ public final class LongEntries {
         if (begun.equals(writes) && begunOrigins.equals(origins) && begunCompressed == compress) {
             return taken;
         }
-        List<Request> next = new ArrayList<>(writes); // so that ready() can tell it from an earlier attempt
+        List<Request> next = new ArrayList<>(writes); // Copied so that ready() can distinguish this attempt from an earlier one by identity.
         begun = next;
         begunOrigins = origins;
         begunCompressed = compress;

@@ -7,25 +7,29 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Puts clients' requests into the loop's mailbox, but only wakes the loop if it has to act now. Other requests
- * would just wait there for an entry, a round or other clients, and waking a thread costs more than most commands.
+ * Puts clients' requests into the event loop's mailbox, but wakes the loop only if it has to act at once. Other
+ * requests would only wait in the loop for a commit, a ReadIndex round or other clients, and waking a thread costs more
+ * than most commands.
  *
- * <p>Clients count a request before they add it to the mailbox, and then check the limit. The loop sets the limit
- * before it checks the mailbox. So one of the two always notices when the limit is reached.
+ * <p>A client thread counts a request before adding it to the mailbox, and then checks the limit. The event loop sets
+ * the limit before checking the mailbox. So at least one of the two threads notices when the limit is exceeded.
  */
 public final class Patience {
-    /** A command counts once more for each time it holds this many bytes, as a few long ones also fill an entry. */
+    /**
+     * A write counts as one extra request for each multiple of this many bytes, because a few large commands also fill
+     * an entry.
+     */
     private static final int LONG = 1 << 10;
 
     private final Mailbox<Object> mailbox;
     private final Lane writes = new Lane();
     private final Lane reads = new Lane();
 
-    /** Waiting requests of one kind. */
+    /** Counts the queued requests of one kind, reads or writes. */
     private static final class Lane {
         /** Requests that are in the mailbox, or about to be. */
         final AtomicInteger coming = new AtomicInteger();
-        /** How many may wait without waking the loop. */
+        /** How many requests may be queued without waking the event loop. */
         volatile int most;
 
         boolean isOver() {
@@ -37,7 +41,7 @@ public final class Patience {
         this.mailbox = mailbox;
     }
 
-    /** Submits requests of one connection. Any thread. */
+    /** Submits the requests of one connection. Thread-safe. */
     public void submit(List<? extends Request> requests) {
         count(requests, 1);
         mailbox.add(requests);
@@ -46,12 +50,14 @@ public final class Patience {
         }
     }
 
-    /** The loop has taken requests out of the mailbox. Loop stage only. */
+    /** Records that the event loop has taken requests out of the mailbox. Called only on the event-loop thread. */
     public void taken(List<? extends Request> requests) {
         count(requests, -1);
     }
 
-    /** Sets how many requests of each kind may wait from now on. Loop stage only. */
+    /**
+     * Sets how many writes and reads may be queued without waking the event loop. Called only on the event-loop thread.
+     */
     public void allow(int mostWrites, int mostReads) {
         writes.most = mostWrites;
         reads.most = mostReads;
@@ -82,7 +88,7 @@ public final class Patience {
         }
     }
 
-    /** Whether any of them can be handled at once: forwarded requests, and reads under a lease. */
+    /** Whether any of the requests can be handled at once: a forwarded request, or a read under the leader's lease. */
     private static boolean isUrgent(List<? extends Request> requests) {
         for (Request request : requests) {
             if (request.isForwarded() || (!request.isWrite() && request.consistency() != Consistency.HIGH)) {

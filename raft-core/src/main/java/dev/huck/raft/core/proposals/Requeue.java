@@ -9,13 +9,18 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Lets commands that waited under the last leader keep their order. A new term ends them, and their nodes send them again, each at its
- * own pace. So a new leader holds all writes that may wait until those are back, or its patience has ended. Loop stage only.
+ * Preserves the order of blocked commands across a leader change. A new term cancels all blocked commands, and their
+ * nodes send them again, each at its own pace. So a new leader holds back all blocking commands until the cancelled
+ * ones have arrived again or a timeout expires, and then proposes them in their old order. Runs only on the event-loop
+ * thread.
  */
 public final class Requeue {
     private final List<Request> held = new ArrayList<>();
     private final Set<Long> connections = new HashSet<>();
-    /** The ranks of the commands that have ended, and of those that are here. One may be back before the machine has ended it. */
+    /**
+     * The ranks (positions in the old blocking order) of the cancelled commands, and of the commands that have arrived.
+     * A command may arrive again before the state machine has cancelled it.
+     */
     private final Set<Long> released = new HashSet<>();
 
     private final Set<Long> arrived = new HashSet<>();
@@ -25,12 +30,15 @@ public final class Requeue {
     private boolean isOpen;
     private boolean knowsAll;
 
-    /** Returns whether this node has begun to lead in a term, as far as this object knows. */
+    /** Returns whether {@link #begin} was called for the given term. */
     public boolean hasBegun(long leadsIn) {
         return term == leadsIn;
     }
 
-    /** This node has begun to lead, and waits for commands until a time at the latest. */
+    /**
+     * Starts holding back blocking commands, until the deadline at the latest. Called when this node becomes the
+     * leader.
+     */
     public void begin(long leadsIn, long deadline) {
         term = leadsIn;
         until = deadline;
@@ -38,7 +46,10 @@ public final class Requeue {
         knowsAll = false;
     }
 
-    /** The machine has applied the first entry of a term, which has ended the commands with these ranks. */
+    /**
+     * Records the ranks of the blocked commands that the state machine cancelled when it applied the first entry of a
+     * term.
+     */
     public void released(long ofTerm, Collection<Long> ranks) {
         if (isOpen) {
             released.addAll(ranks);
@@ -46,7 +57,9 @@ public final class Requeue {
         }
     }
 
-    /** Returns whether a write is held from now on. */
+    /**
+     * Holds back a write if it is a blocking command and reordering is in progress; returns whether the write is held.
+     */
     public boolean takes(Request write) {
         if (!isOpen || write.rank() == Request.NO_RANK) {
             return false;
@@ -57,15 +70,18 @@ public final class Requeue {
         return true;
     }
 
-    /** Whether a write would overtake one of its connection. That is possible once the client's node has given up the earlier one. */
+    /**
+     * Whether a write would overtake a held write of the same connection. That can happen once the client's node has
+     * given up on the earlier write.
+     */
     public boolean isOvertakenBy(Request write) {
         return !held.isEmpty() && connections.contains(write.connection());
     }
 
     /**
-     * Whether it is time to {@link #end}.
+     * Whether the held writes should be released by {@link #end}.
      *
-     * @param leadsIn the term in which this node leads; 0 if it does not
+     * @param leadsIn the term in which this node is the leader; 0 if it is not the leader
      */
     public boolean isDue(long leadsIn, long now) {
         return isOpen && (leadsIn != term || now - until >= 0 || (knowsAll && isEveryoneBack()));
@@ -75,7 +91,7 @@ public final class Requeue {
         return arrived.size() >= released.size() && arrived.containsAll(released);
     }
 
-    /** Returns the writes that were held, the oldest first, and holds no more in this term. */
+    /** Returns the held writes, longest blocked first, and stops holding writes for this term. */
     public List<Request> end() {
         List<Request> all =
                 held.stream().sorted(Comparator.comparingLong(Request::rank)).toList();

@@ -1,2 +1,2 @@
-/** When clients' writes are proposed, in which order, and which of them share an entry. */
+/** Decides when clients' writes are proposed, in which order, and which writes share a log entry. */
 package dev.huck.raft.core.proposals;

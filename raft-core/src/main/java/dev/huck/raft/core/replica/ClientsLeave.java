@@ -6,7 +6,7 @@ import dev.huck.raft.core.peers.Peers;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The clients of a node that stops. */
+/** Redirects and drains the client connections of a node that is shutting down. */
 record ClientsLeave(Transport transport, Peers peers, Budget budget) implements Shutdown.Clients {
 
     @Override

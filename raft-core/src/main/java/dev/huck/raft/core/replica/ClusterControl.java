@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** What operators and administrative commands ask of a group: its state, and changes to it. Any thread. */
+/**
+ * Gives operators and administrative commands access to a Raft group: its status, membership changes, snapshots and
+ * leadership transfers. Thread-safe.
+ */
 public final class ClusterControl implements Cluster {
     private final Group group;
     private final EventLoop loop;
@@ -70,20 +73,20 @@ public final class ClusterControl implements Cluster {
         return run(future, () -> group.rollCalls.begin(group.raft.configuration(), group.raft.role(), future));
     }
 
-    /** As {@link dev.huck.raft.api.Node#report}. */
+    /** Asks a member for its metrics; implements {@link dev.huck.raft.api.Node#report}. */
     public CompletionStage<Optional<MemberReport>> report(String address) {
         CompletableFuture<Optional<MemberReport>> future = new CompletableFuture<>();
         return run(future, () -> group.rollCalls.ask(address, group.raft.configuration(), group.raft.role(), future));
     }
 
-    /** What this node tells other members of itself. Loop stage only. */
+    /** Returns the metrics that this node reports to other members. Called only on the event-loop thread. */
     Map<String, Long> figures() {
         Map<String, Long> figures = Reports.figures(group.raft, group.machine.appliedIndex(), group.host.metrics());
         figures.put("stopping", isStopping() ? 1L : 0L);
         return figures;
     }
 
-    /** As {@link dev.huck.raft.api.Node#pastEvents}. */
+    /** Returns the node's most recent events; implements {@link dev.huck.raft.api.Node#pastEvents}. */
     public List<PastEvent> pastEvents() {
         return group.observer.past();
     }
@@ -112,7 +115,7 @@ public final class ClusterControl implements Cluster {
         return run(future, () -> shrinkLog(future));
     }
 
-    /** One piece at a time, so that writes that arrive meanwhile are not delayed. */
+    /** Shrinks the log in small steps, so that writes that arrive meanwhile are not delayed. */
     private void shrinkLog(CompletableFuture<Void> future) {
         boolean[] more = new boolean[1];
         group.writer.run(store -> more[0] = store.shrink(), () -> {

@@ -9,17 +9,22 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Carries out what the core wants done. Loop stage only. */
+/**
+ * Executes the effects that the consensus core returns, such as sending messages and persisting entries. Runs only on
+ * the event-loop thread.
+ */
 final class Effects implements Effect.Handler {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
-    /** How soon clients should have left a node that no longer leads, or stops. */
+    /** The time that clients are given to move away from a node that has lost leadership or is stopping. */
     static final Duration MOVING = Duration.ofSeconds(2);
 
     private final Group group;
-    /** Whether this node led when leadership last changed. */
+    /** Whether this node was the leader at the last role change. */
     private boolean led;
-    /** Whether it has given that up on request, and clients are not told yet which node leads. */
+    /**
+     * Whether this node has transferred leadership on request and has not yet redirected its clients to the new leader.
+     */
     private boolean isHandedOver;
 
     Effects(Group group) {
@@ -69,7 +74,7 @@ final class Effects implements Effect.Handler {
 
     @Override
     public void on(Effect.Proposed proposed) {
-        // Requests noted the position when it proposed the batch.
+        // Nothing to do: the entry's position was recorded when the batch was proposed.
     }
 
     @Override
@@ -88,7 +93,8 @@ final class Effects implements Effect.Handler {
         LOG.info("{} in term {}, leader {}", changed.role(), changed.term(), leader == null ? "unknown" : leader);
         isHandedOver = changed.role() != Role.LEADER && (isHandedOver || (led && group.transfers.isUnderWay()));
         if (led && changed.role() != Role.LEADER && group.host.options().redirect() == Redirect.SENTINEL) {
-            // Their next command would only be refused, and they would not ask which node leads.
+            // Disconnect Sentinel clients: their next command would only be refused, and they would not look up the new
+            // leader.
             group.host.transport().leaveClients();
         }
         led = changed.role() == Role.LEADER;
@@ -96,13 +102,16 @@ final class Effects implements Effect.Handler {
         group.machine.leads(leader);
         if (isHandedOver && leader != null) {
             isHandedOver = false;
-            if (!servesAnyway() && !group.shutdown.isUnderWay()) { // That moves them itself.
+            if (!servesAnyway() && !group.shutdown.isUnderWay()) { // A shutdown redirects the clients itself.
                 group.host.transport().moveClients(leader, MOVING);
             }
         }
     }
 
-    /** Whether clients can stay: some forget the address that they were given when they move, and can't come back. */
+    /**
+     * Whether clients can stay because this node forwards their commands. Staying is preferred, as some clients forget
+     * their configured address when they move, and can't return.
+     */
     private boolean servesAnyway() {
         return group.host.options().redirect() == Redirect.FORWARD
                 && !Requests.isOutside(group.raft.configuration(), group.raft.storeId());
@@ -131,7 +140,7 @@ final class Effects implements Effect.Handler {
     @Override
     public void on(Effect.ReadChunk read) {
         if (group.machine.suspect() != null && group.observer.divergence().own() != 0) {
-            group.snapshotting.refuse(read); // This node's machine is known to be wrong, and so may be its snapshots.
+            group.snapshotting.refuse(read); // This node's state machine is known to have diverged, so its snapshots may be wrong too.
         } else {
             group.snapshotting.read(read);
         }

@@ -32,8 +32,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The loop stage. It owns the core, passes it what arrives from clients, peers and other stages, in batches, and
- * carries out its effects. Nothing here blocks; slow work is done on other stages.
+ * The event loop that owns the consensus core. It passes the core batches of input from clients, peers and other
+ * threads, and executes the core's effects. The loop never blocks; slow work runs on other threads.
  */
 public final class EventLoop {
     private static final int ITEMS_A_TURN = 4096;
@@ -56,12 +56,12 @@ public final class EventLoop {
     private Stage.@Nullable Timer ticker;
 
     /**
-     * Creates a group's loop and everything that runs on it.
+     * Creates the event loop of a Raft group and all components that run on it.
      *
-     * @param host the process
-     * @param failed takes the error that ends the node; any thread
+     * @param host the resources shared by the whole process
+     * @param failed receives the error that stops the node; may be called on any thread
      */
-    @SuppressWarnings("this-escape") // nothing uses it before start()
+    @SuppressWarnings("this-escape") // no component uses this object before start()
     public EventLoop(
             Host host,
             NodeFile file,
@@ -92,13 +92,13 @@ public final class EventLoop {
         });
     }
 
-    /** Becomes a member, or looks after this node's place in its cluster. */
+    /** Asks to join a cluster, or keeps this member's configuration entry up to date. */
     void takePlace() {
         group.place.start(options);
         checkJoin();
     }
 
-    /** Reports an event of the process to this node's listener. Thread-safe. */
+    /** Reports a process-wide event to this node's listener. Thread-safe. */
     public void tell(NodeEvent event) {
         group.observer.tell(event);
     }
@@ -135,27 +135,27 @@ public final class EventLoop {
         return raft;
     }
 
-    /** Bytes of forwarded commands in flight to the leader, without the newest one. */
+    /** Returns the bytes of forwarded commands in flight to the leader, excluding the newest command. */
     public long forwardedBeforeLast() {
         return group.requests.forwardedBeforeLast();
     }
 
-    /** Number of messages that wait until their term is on disk. */
+    /** Returns the number of outgoing messages that wait until their term is on disk. */
     public int messagesHeldBack() {
         return group.heldBack.size();
     }
 
-    /** Bytes of messages that wait until their sender's incarnation is on disk. */
+    /** Returns the bytes of incoming messages that wait until their sender's incarnation is on disk. */
     public long earlyBytes() {
         return group.incarnations.earlyBytes();
     }
 
-    /** Messages received from peers and not yet handled. */
+    /** Returns the limiter of peer messages that have been received but not yet handled. */
     public Arrivals arrivals() {
         return group.arrivals;
     }
 
-    // ---- what the transport brings; any thread
+    // ---- input from the transport; any thread
 
     public boolean received(byte[] frame, Consumer<String> sender) {
         return group.peers.received(frame, sender, (envelope, message) -> {
@@ -173,7 +173,7 @@ public final class EventLoop {
         });
     }
 
-    /** The transport could not connect to a peer. Thread-safe. */
+    /** Called when the transport could not connect to a peer. Thread-safe. */
     public void unreachable(String address) {
         mailbox.post((Runnable) () -> group.forwardServer.unreachable(address));
     }
@@ -200,7 +200,10 @@ public final class EventLoop {
         return broken;
     }
 
-    /** After an exception the core may be in an inconsistent state, so nothing more is carried out. */
+    /**
+     * Runs work on the consensus core. After an exception the core may be inconsistent, so the node stops and no
+     * further work is run.
+     */
     private void guarded(Runnable work) {
         if (stopped || broken) {
             return;
@@ -249,7 +252,8 @@ public final class EventLoop {
         if (group.invariants != null) {
             group.invariants.after(wanted);
         }
-        // Before any message leaves: if this turn gave up a lease, readers must know before the next leader does.
+        // Publish the status before any message is sent: if this iteration gave up the lease, readers must learn that
+        // before the next leader does.
         view = View.of(raft);
         for (Effect effect : wanted) {
             group.observer.carriesOut(effect, view, group.machine.appliedIndex());
@@ -261,7 +265,7 @@ public final class EventLoop {
         group.requests.endTurn(group.patience);
     }
 
-    /** Tells all members about this start, so that they recognise older copies of this directory. */
+    /** Announces this node's new incarnation to all members, so that they recognise older copies of this directory. */
     private void greet(int times) {
         for (Member member : raft.configuration().members()) {
             if (member.storeId() != group.record.storeId()) {
@@ -276,7 +280,7 @@ public final class EventLoop {
     private void scheduleTick() {
         long deadline = raft.deadline();
         if (deadline >= tickAt || stopped) {
-            return; // When the current timer fires, it finds the later deadline.
+            return; // The current timer fires earlier, and is then set for the later deadline.
         }
         if (ticker != null) {
             ticker.cancel();
@@ -292,20 +296,20 @@ public final class EventLoop {
                 group.machine.watch(environment.nanoTime());
                 raft.wake(environment.nanoTime());
                 carryOut();
-                mailbox.wake(); // Requests that did not wake the loop are handled now at the latest.
+                mailbox.wake(); // Requests that did not wake the event loop are handled at this tick at the latest.
             });
         });
     }
 
-    // ---- the end
+    // ---- shutdown
 
-    /** Transfers leadership, waits briefly for requests in progress, then runs a task on this stage. */
+    /** Transfers leadership, waits briefly for requests in progress, then runs a task on the event-loop thread. */
     public void wind(Runnable then) {
         group.shutdown.wind(then);
     }
 
     /**
-     * Stops immediately. Loop stage only. Does not wait forever for a disk that hangs.
+     * Stops the event loop immediately, without waiting forever for a hung disk. Called only on the event-loop thread.
      *
      * @param then runs once when everything except the transport is closed; takes the error if something could not be
      *     closed
@@ -320,7 +324,7 @@ public final class EventLoop {
         }
         for (Object item = mailbox.poll(); item != null; item = mailbox.poll()) {
             if (item instanceof List<?>) {
-                group.requests.add(requests(item)); // They get the same answer as the requests that wait there.
+                group.requests.add(requests(item)); // Requests still in the mailbox get the same error as the requests that are already queued.
             }
         }
         group.requests.stop();
@@ -338,12 +342,15 @@ public final class EventLoop {
         group.shutdown.close(end);
     }
 
-    /** Everything is closed, including the transport. Reports the cause. Any thread. */
+    /**
+     * Notifies the listener that the node has stopped, and why. Called on any thread, after everything including the
+     * transport is closed.
+     */
     public void ended(@Nullable HuckException cause) {
         group.observer.ended(cause);
     }
 
-    /** Runs a task on this stage. Any thread. */
+    /** Runs a task on the event-loop thread. Thread-safe. */
     public void execute(Runnable task) {
         stage.execute(task);
     }

@@ -8,9 +8,11 @@ import dev.huck.raft.core.forming.Forming;
 import dev.huck.raft.core.message.Message;
 import java.util.List;
 
-/** Carries out what {@link Forming} decides. Loop stage only. */
+/**
+ * Executes the decisions of {@link Forming} on this node's log and consensus core. Runs only on the event-loop thread.
+ */
 final class FormingHost implements Forming.Host {
-    /** The leader of the first term, which is never heard from again. */
+    /** The store id of the fictitious leader of term 1, which appears to send the first entry and never sends again. */
     private static final long NOBODY = -1;
 
     private final Group group;
@@ -37,8 +39,9 @@ final class FormingHost implements Forming.Host {
     }
 
     /**
-     * The log begins as if a leader had sent the entry that names the members. From there on they elect one, as after any other
-     * leader's end. The cluster's id is written last: until then, a start repeats all this.
+     * Starts the log as if a leader had sent the entry that lists the members. The members then elect a leader, as
+     * after any leader failure. The cluster's id is written last, so a restart before that point repeats the whole
+     * creation.
      */
     @Override
     public void found(long cluster, byte[] first, Runnable then) {
@@ -55,7 +58,7 @@ final class FormingHost implements Forming.Host {
                         List.of(new LogEntry(1, 1, first)),
                         0)));
             }
-            // In the next turn, as this one's writes are still to come.
+            // Sync in the next event-loop iteration, because this iteration's writes have not been issued yet.
             group.mailbox.post((Runnable) () -> group.writer.sync(() ->
                     group.writer.changeRecord(record -> record.withCluster(cluster), () -> group.mailbox.post(then))));
         });

@@ -27,21 +27,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's side of forwarding. It accepts each command once, in order, and only in the term in which its link was
- * opened. Each of the follower's client connections gets its own client here, so commands keep their order. Loop stage
- * only; clients run on a separate stage.
+ * The leader's side of command forwarding. It accepts each forwarded command once, in order, and only in the term in
+ * which the follower's link was opened. Each client connection of the follower gets its own client on the leader, so
+ * the connection's commands keep their order. Runs only on the event-loop thread; the clients run on a separate thread.
  */
 final class ForwardServer {
-    /** Number of idle clients that a link keeps. */
+    /** The number of clients per link above which idle clients are removed. */
     private static final int MOST_IDLE = 64;
 
-    /** The longest value and some more. With it, a frame is still shorter than what every transport carries. */
+    /**
+     * The size of the largest value plus a margin. A frame with such a reply is still within every transport's limit.
+     */
     private static final long MOST_REPLY_BYTES = 544 << 20;
 
-    /** A reply of this length is passed on however long those before it were. */
+    /** A reply up to this size is always passed on, however large the preceding replies were. */
     private static final long SHORT_REPLY_BYTES = 64 << 10;
 
-    /** The position is the code on the wire, so the order must not change. */
+    /** The consistency levels by their code on the wire, which is the list index; so the order must not change. */
     static final List<Consistency> LEVELS = List.of(Consistency.LOW, Consistency.MEDIUM, Consistency.HIGH);
 
     private final Environment environment;
@@ -53,29 +55,32 @@ final class ForwardServer {
     private final Map<Long, Link> links = new HashMap<>();
     private @Nullable Stage feeder;
 
-    /** Opens the leader's side of clients that are connected to a follower. */
+    /** Creates, on the leader, the counterpart of a client that is connected to a follower. */
     interface Clients {
         RemoteClient open(RemoteConnection connection, long term);
     }
 
-    /** The newest link of one follower. */
+    /** The newest forwarding link of one follower. */
     private final class Link {
         final long peer;
         final long id;
         final long nonce;
         final long term;
-        /** Whether the follower understands which errors are the machine's. */
+        /** Whether the follower understands the marker that identifies errors of the state machine. */
         final boolean marksFailures;
 
         long taken;
         boolean closed;
-        /** What the follower was told of commands that wait, and when it last showed that it expects something. */
+        /**
+         * The answers sent to the follower about its blocked commands, and when the follower last reported which
+         * answers it expects.
+         */
         final KeptAnswers kept = new KeptAnswers();
 
         long heardAt;
-        /** Whether it is watched, as some of its commands have to wait for others. */
+        /** Whether the follower's liveness is being checked, because some of its commands are blocked. */
         boolean isWatched;
-        /** Only used on the feeding stage. */
+        /** The follower's client connections by number. Used only on the thread that submits forwarded commands. */
         final Map<Long, Remote> remotes = new HashMap<>();
 
         Link(long peer, long nonce) {
@@ -94,14 +99,14 @@ final class ForwardServer {
         private final ReplyBytes replies;
         private final Queue<Long> places = new ConcurrentLinkedQueue<>();
         private final RemoteClient client;
-        /** The place of the last command of which the follower was told that it waits. */
+        /** The sequence number of the last command that was reported to the follower as blocked. */
         private long told = -1;
 
         Remote(Link link, long number) {
             this.link = link;
             this.number = number;
             this.replies = new ReplyBytes(link.marksFailures);
-            // The follower holds the reply twice while it decodes it, and can't refuse it.
+            // Limit the reply size here: the follower holds a reply twice while decoding it, and can't refuse it.
             replies.limit(environment.memoryBudget(MOST_REPLY_BYTES), SHORT_REPLY_BYTES);
             this.client = clients.open(this, link.term);
         }
@@ -148,12 +153,12 @@ final class ForwardServer {
 
         @Override
         public void setReading(boolean reading) {
-            // The follower's window limits what is in flight.
+            // No backpressure is needed: the follower's send window limits the commands in flight.
         }
 
         @Override
         public void close() {
-            // The replies are dropped. The follower notices by its timeout.
+            // The replies are dropped, and the follower's commands time out.
         }
     }
 
@@ -189,7 +194,7 @@ final class ForwardServer {
         send.accept(new Forwarding.Opened(raft.storeId(), open.from(), open.nonce(), link.id));
     }
 
-    /** After a change of leadership, the link's commands are no longer accepted. */
+    /** Whether a link is closed. A change of leadership or term closes the link. */
     private boolean isClosed(Link link) {
         link.closed |= raft.role() != Role.LEADER || raft.term() != link.term;
         return link.closed;
@@ -202,7 +207,7 @@ final class ForwardServer {
             return;
         }
         if (commands.place() < link.taken) {
-            return; // It was accepted earlier.
+            return; // These commands are duplicates that were accepted earlier.
         }
         if (isClosed(link) || commands.place() > link.taken) {
             link.closed = true;
@@ -219,7 +224,10 @@ final class ForwardServer {
         send.accept(new Forwarding.Answers(raft.storeId(), link.peer, link.id, answers));
     }
 
-    /** The follower says which answers it still expects. */
+    /**
+     * Handles a follower's list of the answers that it still expects: sends missing answers again and releases the
+     * others.
+     */
     void expected(Forwarding.Expected expected) {
         Link link = links.get(expected.from());
         if (link == null || link.id != expected.link() || isClosed(link)) {
@@ -235,9 +243,12 @@ final class ForwardServer {
         end(link, link.kept.release(expected));
     }
 
-    /** A command of the link waits, and nobody would take its answer if the follower were gone. */
+    /**
+     * Starts checking that the follower is alive, because one of its commands is blocked and no client would receive
+     * the reply if the follower died.
+     */
     private void watch(Link link) {
-        link.heardAt = environment.nanoTime(); // The follower speaks as soon as it knows.
+        link.heardAt = environment.nanoTime(); // The follower starts reporting as soon as it learns that the command is blocked.
         if (!link.isWatched) {
             link.isWatched = true;
             look(link);
@@ -257,7 +268,10 @@ final class ForwardServer {
         }
     }
 
-    /** A follower has probably died, and its clients' connections with it: nothing is to be taken for them. */
+    /**
+     * Cancels the blocked commands of an unreachable follower. It has probably died with its clients' connections, so
+     * no element must be popped for those clients.
+     */
     void unreachable(String address) {
         for (Link link : links.values()) {
             Member member = raft.configuration().member(link.peer);
@@ -267,7 +281,7 @@ final class ForwardServer {
         }
     }
 
-    /** The follower's clients are gone, or will open another link. */
+    /** Closes a link whose clients are gone or will continue on a new link. */
     private void leave(Link link) {
         link.closed = true;
         if (link.isWatched) {
@@ -286,7 +300,7 @@ final class ForwardServer {
         }
     }
 
-    /** Clients have left. */
+    /** Closes the leader's counterparts of clients that have disconnected from the follower. */
     private void end(Link link, List<Long> connections) {
         if (!connections.isEmpty()) {
             feeder().execute(() -> {

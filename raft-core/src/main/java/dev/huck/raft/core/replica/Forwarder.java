@@ -30,12 +30,13 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * The follower's side of forwarding. It sends its clients' commands to the leader over one link, in order and at most
- * once. A command without an answer may or may not have been executed. If anything is wrong, the link is abandoned
- * together with all commands in flight, and the next command opens a new one.
+ * The follower's side of command forwarding. It sends its clients' commands to the leader over one link, in order and
+ * at most once. A command without an answer may or may not have been executed. On any error the link is abandoned
+ * together with all commands in flight, and the next command opens a new link.
  *
- * <p>When another node takes over, the former leader usually still answers, and says which commands it has not taken. So the
- * link ends only after a moment, and those are given back to be sent again. Loop stage only.
+ * <p>After a leader change, the former leader usually still answers, and reports which commands it has not accepted. So
+ * the link is drained briefly before it is abandoned, and the unaccepted commands are returned to be sent again. Runs
+ * only on the event-loop thread.
  */
 final class Forwarder {
     private static final String READ_LOST =
@@ -43,13 +44,17 @@ final class Forwarder {
     private static final String NEVER_TAKEN =
             "BUSY the leader did not accept the forwarded command; nothing was done, try again";
 
-    /** How long an answer may take before the leader is told that it is expected, in heartbeats. */
+    /**
+     * After this many heartbeat intervals without an answer, the follower reminds the leader which answers it expects.
+     */
     private static final int USUAL_ANSWERS = 5;
 
-    /** How long a former leader may take to answer, in heartbeats. */
+    /** For this many heartbeat intervals, the follower waits for a former leader's last answers. */
     private static final int LAST_ANSWERS = 2;
 
-    /** How another node says that it did not execute a command because it no longer led. */
+    /**
+     * The reply with which a former leader reports that it did not execute a command because it had lost leadership.
+     */
     private static final byte[] CHANGED = ReplyBytes.encoded(Requests.CHANGED);
 
     private final Environment environment;
@@ -75,46 +80,58 @@ final class Forwarder {
     /** Id of the open link; 0 for none. */
     private long link;
 
-    /** When the leader was last told what is expected of it. */
+    /** When the follower last sent the leader its list of expected answers. */
     private long toldAt;
 
     private long place;
     private final ArrayDeque<Waiting> unsent = new ArrayDeque<>();
     private final Map<Long, Waiting> sent = new HashMap<>();
-    /** Places in the order in which they were sent; answered ones are skipped. */
+    /** The sequence numbers of sent commands, oldest first; numbers of answered commands are skipped. */
     private final ArrayDeque<Long> order = new ArrayDeque<>();
 
-    /** Places of commands that wait for others at the leader. They are not in {@link #order}, as they may take any time. */
+    /**
+     * The sequence numbers of commands that are blocked at the leader. They are not in {@link #order}, because they
+     * have no request timeout.
+     */
     private final Set<Long> waiting = new LinkedHashSet<>();
-    /** Commands that may wait, and whose clients have left. */
+    /** Blocking commands in flight whose clients have disconnected. */
     private final Set<Request> abandoned = new HashSet<>();
 
     private long sentBytes;
 
     private boolean stopped;
 
-    /** Whether the link takes nothing more, and until when its last answers may come. */
+    /** Whether the link accepts no more commands, and until when its last answers may arrive. */
     private boolean isEnding;
 
     private long endsAt;
-    /** The leader has taken no commands from this place on. */
+    /** The sequence number from which on the leader has accepted no commands. */
     private long taken = Long.MAX_VALUE;
-    /** Places of other commands that it has not taken. They stay in {@link #sent} until the end. */
+    /**
+     * The sequence numbers of other commands that the leader has refused. They stay in {@link #sent} until the link is
+     * abandoned.
+     */
     private final Set<Long> refused = new HashSet<>();
 
     /** Connections with commands in flight. */
     private final Map<Long, Sender> senders = new HashMap<>();
 
-    /** What is known of a connection. Replies may be lost, so a later command may be answered before an earlier one. */
+    /**
+     * The forwarding state of one client connection. Replies may be lost, so a later command may be answered before an
+     * earlier command.
+     */
     private static final class Sender {
         int inflight;
-        /** The last place that was answered: earlier commands can't be sent again, as they would take effect after it. */
+        /**
+         * The highest answered sequence number. Earlier commands can't be sent again, as they would take effect after
+         * the answered command.
+         */
         long answered = -1;
     }
 
     private record Waiting(Request request, long deadline) {}
 
-    /** Receives an answer; an empty one says that the command waits for others. */
+    /** Receives the leader's reply to a forwarded command; an empty reply means that the command is blocked. */
     interface Relay {
         void answered(Request request, long index, byte[] reply);
     }
@@ -157,13 +174,13 @@ final class Forwarder {
         return unsent.isEmpty() && sent.isEmpty();
     }
 
-    /** Sends as much as the window allows. */
+    /** Sends as many queued commands as the send window allows. */
     void flush() {
         boolean changed = raft.term() != term || raft.leader() != leader;
         if (changed && !isEnding) {
             end();
         } else if (!changed && refused.isEmpty() && taken == Long.MAX_VALUE) {
-            isEnding = false; // This node had only lost sight of the leader.
+            isEnding = false; // This node had only briefly lost contact with the same leader, so the link continues.
         }
         if (isEnding && !hasEnded()) {
             return;
@@ -199,14 +216,14 @@ final class Forwarder {
         return all;
     }
 
-    /** The link takes nothing more. Its last answers may still come. */
+    /** Stops sending on the link, and waits briefly for its last answers. */
     private void end() {
         if (!isEnding) {
             isEnding = true;
             long left = LAST_ANSWERS * askAgain();
             endsAt = environment.nanoTime() + left;
             if (!sent.isEmpty()) {
-                stage.schedule(left, () -> turns.accept(() -> {})); // each turn calls flush()
+                stage.schedule(left, () -> turns.accept(() -> {})); // each event-loop iteration calls flush()
             }
         }
     }
@@ -230,13 +247,13 @@ final class Forwarder {
         send.accept(new Forwarding.Open(raft.storeId(), leader, term, nonce));
         if (!waking) {
             waking = true;
-            stage.schedule(askAgain(), () -> turns.accept(() -> waking = false)); // each turn calls flush()
+            stage.schedule(askAgain(), () -> turns.accept(() -> waking = false)); // each event-loop iteration calls flush()
         }
     }
 
     /**
-     * Commands that wait may do so forever. So the leader has to know that their clients are still there, and this node that it
-     * has missed no answer.
+     * Sends the leader the list of expected answers. Commands may block forever, so the leader must learn that their
+     * clients are still connected, and this node must learn whether it has missed an answer.
      */
     private void expect() {
         long now = environment.nanoTime();
@@ -251,7 +268,7 @@ final class Forwarder {
         }
     }
 
-    /** Whether the oldest command that is not known to wait has been there since then. */
+    /** Whether the oldest unanswered command that is not known to be blocked was queued at or before the given time. */
     private boolean isLate(long since) {
         Long oldest = order.peekFirst();
         return oldest != null && Objects.requireNonNull(sent.get(oldest)).deadline - patience - since <= 0;
@@ -319,7 +336,7 @@ final class Forwarder {
                 abandoned.remove(command.request);
                 ended(command.request.connection(), answer.place());
                 if (command.request.origin() != null && ReplyBytes.isError(answer.reply(), "UNKNOWN")) {
-                    leaveToTheLog(List.of(command.request)); // It may know more than a leader that is stopping.
+                    leaveToTheLog(List.of(command.request)); // The log may reveal the outcome that a stopping leader does not know.
                 } else {
                     relay.answered(command.request, answer.index(), answer.reply());
                 }
@@ -342,7 +359,7 @@ final class Forwarder {
         Waiting command = sent.get(place);
         if (command != null && waiting.add(place)) {
             order.remove(place);
-            sentBytes -= command.request.cost(); // It must not keep others from being sent, which it may wait for.
+            sentBytes -= command.request.cost(); // A blocked command must not occupy the send window, as it may be waiting for a command that is still queued.
             if (abandoned.remove(command.request)) {
                 leave(place, command);
             } else {
@@ -351,7 +368,7 @@ final class Forwarder {
         }
     }
 
-    /** A command that may wait has lost its client. */
+    /** Cancels a blocking command whose client has disconnected. */
     void abandoned(Request request) {
         if (unsent.removeIf(each -> each.request.equals(request))) {
             request.takeOutgoing();
@@ -366,7 +383,7 @@ final class Forwarder {
             }
         }
         if (order.stream().anyMatch(place -> isAt(place, request))) {
-            abandoned.add(request); // Perhaps it does not have to wait. Otherwise the leader says so soon.
+            abandoned.add(request); // The command may complete without blocking. If it blocks, the leader reports that soon, and it is cancelled then.
         }
     }
 
@@ -386,7 +403,7 @@ final class Forwarder {
     void closed(Forwarding.Closed closed) {
         if (closed.link() == link && link != 0) {
             if (closed.taken() == Long.MAX_VALUE) {
-                giveUp(); // It no longer knows the link.
+                giveUp(); // The leader does not know this link.
             } else {
                 taken = closed.taken();
                 end();
@@ -394,15 +411,15 @@ final class Forwarder {
         }
     }
 
-    /** Bytes in flight to the leader, without the newest command. */
+    /** Returns the bytes in flight to the leader, excluding the newest command. */
     long sentBeforeLast() {
         Waiting newest = sent.get(place - 1);
         return newest == null || waiting.contains(place - 1) ? sentBytes : sentBytes - newest.request.cost();
     }
 
     /**
-     * Answers commands that have timed out. If one of them was already sent, its link is abandoned, as something was
-     * lost there.
+     * Fails the commands that have timed out. If such a command was already sent, the link is abandoned, because it has
+     * lost a message.
      */
     void sweep(long now) {
         List<Request> late = new ArrayList<>();
@@ -425,8 +442,9 @@ final class Forwarder {
     }
 
     /**
-     * Abandons the link. Commands that the leader has not taken, and reads, are given back, unless a later one of their
-     * connection may have been executed. Where the log will tell that, those that the leader may have taken wait for it.
+     * Abandons the link. Reads, and commands that the leader has not accepted, are returned for a retry, unless a later
+     * command of the same connection may have been executed. Commands that the leader may have accepted are resolved
+     * from the log if the log can identify them, and otherwise fail with an unknown outcome.
      */
     private void giveUp() {
         List<Request> left = new ArrayList<>();
@@ -475,12 +493,12 @@ final class Forwarder {
         refuse.accept(again, Rejection.NOT_LEADER);
     }
 
-    /** Whether a command without an answer may have changed something. */
+    /** Whether an unanswered command may have changed the state. */
     private boolean mayBeDone(long at, Request request) {
         return request.isWrite() && !isRefused(at);
     }
 
-    /** Returns the connections of which all writes that may be done, or wait, can be recognized in the log. */
+    /** Returns the connections whose possibly executed or blocked writes can all be identified in the log. */
     private Set<Long> toldByTheLog() {
         Set<Long> told = new HashSet<>();
         Set<Long> untold = new HashSet<>();

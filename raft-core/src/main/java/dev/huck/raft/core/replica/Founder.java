@@ -9,9 +9,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * A node that is started with an empty directory and no other node's address creates a cluster, though it may have been meant
- * for another one. This handles the two signs of that: an operator adds it there, or members call a node that was at this
- * address before. Data is never given up. Loop stage only, unless stated otherwise.
+ * Detects that this node has created its own cluster by mistake. A node started with an empty directory and no join
+ * address creates a cluster, although it may have been meant for another cluster. There are two signs of that: an
+ * operator adds the node to another cluster, or members of another cluster send messages to a node that ran at this
+ * address before. No data is ever discarded. Runs only on the event-loop thread, unless stated otherwise.
  */
 final class Founder {
     private final Group group;
@@ -29,7 +30,7 @@ final class Founder {
         this.startedAt = environment.nanoTime();
     }
 
-    /** Thread-safe. */
+    /** Whether this node was started without a cluster to join and is the only member of its cluster. Thread-safe. */
     private boolean isAlone() {
         Configuration configuration = loop.view().configuration();
         return options.join().isEmpty()
@@ -39,9 +40,10 @@ final class Founder {
     }
 
     /**
-     * The leader of another cluster invites this node. It repeats that until the node is back without a cluster.
+     * Handles an invitation from the leader of another cluster. The leader repeats the invitation until this node has
+     * restarted without a cluster.
      *
-     * @param decline run if this node stays in its own
+     * @param decline runs if this node stays in its own cluster
      */
     void invited(String leader, Runnable decline) {
         if (!options.joinsIfInvited() || !isAlone()) {
@@ -58,7 +60,10 @@ final class Founder {
         });
     }
 
-    /** A member of another cluster takes this address for that of one of its own. Any thread. */
+    /**
+     * Called when a member of another cluster expects one of its peers at this node's address. Stops this node if its
+     * cluster is unused or new. Thread-safe.
+     */
     void calledAsAnother(String sender) {
         if (isAlone() && wasCalled.compareAndSet(false, true)) {
             group.mailbox.post((Runnable) () -> giveUpIfUnused(unused -> {
@@ -69,7 +74,10 @@ final class Founder {
         }
     }
 
-    /** A cluster that has been in use for longer is not stopped by strangers: addresses are reused. */
+    /**
+     * Whether this cluster was created within the join timeout. An older cluster in use is not stopped by foreign
+     * nodes, because addresses get reused.
+     */
     private boolean isNew() {
         return group.record.incarnation().number() == 1
                 && options.restore().isEmpty()

@@ -45,8 +45,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What exists once for each Raft group: the core and everything around it, wired together. What exists once for the whole
- * process is passed in.
+ * Creates and holds the components of one Raft group: the consensus core and everything around it. Resources shared by
+ * the whole process are passed in.
  */
 final class Group {
     final Host host;
@@ -88,10 +88,10 @@ final class Group {
     final ClusterControl cluster;
 
     /**
-     * Wires the parts together. None of them runs before {@link EventLoop#start}.
+     * Wires the components together. None of them runs before {@link EventLoop#start}.
      *
-     * @param loop runs them
-     * @param failed takes the error that ends the node; any thread
+     * @param loop the event loop that runs the components
+     * @param failed receives the error that stops the node; may be called on any thread
      */
     @SuppressWarnings("this-escape")
     Group(
@@ -135,7 +135,7 @@ final class Group {
         InitialState initial = Boot.recover(log, snapshots.newest(), limits);
         this.found = log.events();
         this.remnants = new Remnants(log.remnant(), host.files(), mailbox::post);
-        this.record = log.record(); // Loading the log may have changed it.
+        this.record = log.record(); // Read the record again, as loading the log may have changed it.
         this.raft = initial.start(limits, environment.random(), environment.nanoTime());
         Versions versions = Versions.of(
                 options.protocolMax(), machine.versions(), raft.configuration().machine());
@@ -186,7 +186,8 @@ final class Group {
                 cluster::figures,
                 host.environment().wallNanos());
         this.requests = new Requests(host, stage, raft, machine, this::notLeader, mailbox::post, peers::send);
-        // A follower that has moved gets its answers also before the configuration has its new address.
+        // Answers also go to the follower's last seen address, so a follower that has moved receives them before the
+        // configuration is updated.
         this.forwardServer = new ForwardServer(
                 environment, stage, raft, machine::connect, answer -> peers.send(answer.to(), answer), mailbox::post);
         this.shutdown = new Shutdown(
@@ -202,7 +203,7 @@ final class Group {
                 this::closeFiles);
     }
 
-    /** Why this node does not do what only a leader does. */
+    /** Returns the error for a request that only the leader can handle. */
     HuckException notLeader() {
         String awaited = forming.awaits();
         return awaited.isEmpty()

@@ -5,7 +5,7 @@ import dev.huck.raft.core.message.Message;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
-/** Messages that may only be sent once their term is on disk. Loop stage only. */
+/** Outgoing messages that may be sent only once their term is on disk. Used only on the event-loop thread. */
 final class HeldBack {
     private static final int MOST = 256;
 
@@ -14,12 +14,12 @@ final class HeldBack {
 
     void add(SendAfter message) {
         if (waiting.size() == MOST) {
-            waiting.removeFirst(); // Lost, as on any network: the disk hangs, and newer messages say more.
+            waiting.removeFirst(); // Drop the oldest message, as a network might: the disk is hung, and newer messages supersede it.
         }
         waiting.addLast(message);
     }
 
-    /** Every write up to this one is durable. */
+    /** Records that all writes up to the given sequence number are durable. */
     void persisted(long sequence) {
         persisted = Math.max(persisted, sequence);
     }

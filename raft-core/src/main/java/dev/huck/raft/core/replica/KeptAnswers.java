@@ -11,11 +11,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a follower was told of its commands that wait for others: that they do, and later the answer. It is kept until the
- * follower has the answer, as it can't know when to miss one. The leader's side of a link; loop stage only.
+ * Caches, on the leader's side of a forwarding link, the answers to a follower's blocked commands: first the notice
+ * that a command is blocked, later its reply. An answer is kept until the follower has received it, because the
+ * follower can't tell a lost answer from a command that is still blocked. Used only on the event-loop thread.
  */
 final class KeptAnswers {
-    /** Of answers. Beyond that, a lost one is {@code UNKNOWN}; usually they are kept for half a second. */
+    /**
+     * The maximum bytes of cached replies. Beyond this limit, a lost reply becomes {@code UNKNOWN}. A reply usually
+     * stays cached for half a second.
+     */
     static final long MOST_BYTES = 1 << 20;
 
     private static final byte[] WAITS = {};
@@ -31,10 +35,10 @@ final class KeptAnswers {
     }
 
     /**
-     * A command waits.
+     * Records that a forwarded command is blocked.
      *
-     * @param command its place in the log, by which the follower knows it
-     * @return what to tell the follower
+     * @param command the command's position in the log, by which the follower identifies it
+     * @return the notice to send to the follower
      */
     Answer waits(long place, long connection, long command) {
         Answer answer = new Answer(place, command, WAITS);
@@ -42,7 +46,7 @@ final class KeptAnswers {
         return answer;
     }
 
-    /** A command was answered; keeps the answer if it had waited. */
+    /** Caches a command's reply if the command had been blocked. */
     void answered(Answer answer) {
         Kept before = all.get(answer.place());
         if (before != null && before.waits()) {
@@ -53,7 +57,7 @@ final class KeptAnswers {
         }
     }
 
-    /** What has to be sent again, given what the follower still expects. */
+    /** Returns the answers that must be sent again, given the list of answers that the follower still expects. */
     List<Answer> missing(Expected expected) {
         List<Answer> missing = new ArrayList<>();
         for (long place : expected.waiting()) {
@@ -74,9 +78,9 @@ final class KeptAnswers {
     }
 
     /**
-     * Forgets what the follower no longer expects.
+     * Removes the answers that the follower has stopped expecting.
      *
-     * @return connections whose commands wait, though their clients have left
+     * @return the connections whose commands are still blocked although their clients have disconnected
      */
     List<Long> release(Expected expected) {
         Set<Long> open = new HashSet<>(expected.waiting());
@@ -93,9 +97,9 @@ final class KeptAnswers {
     }
 
     /**
-     * Forgets everything, as the follower expects nothing.
+     * Removes all answers, because the follower has stopped reporting.
      *
-     * @return connections whose commands wait
+     * @return the connections whose commands are still blocked
      */
     List<Long> releaseAll() {
         List<Long> left = new ArrayList<>();
@@ -105,9 +109,9 @@ final class KeptAnswers {
     }
 
     /**
-     * Forgets the commands that still wait. Answers are kept, as the follower may be alive and ask for them.
+     * Removes the commands that are still blocked. Replies are kept, as the follower may be alive and ask for them.
      *
-     * @return the connections of these commands
+     * @return the connections of the removed commands
      */
     List<Long> releaseWaiting() {
         List<Long> left =

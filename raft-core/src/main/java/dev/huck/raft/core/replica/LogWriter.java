@@ -30,15 +30,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes everything durable (identity, hard state and log) in the order in which the core asked for it. Waiting writes
- * are combined and synced once. After a failed write or sync, nothing is reported as durable any more.
+ * Writes all durable state (identity, term and vote, and the log) in the order in which the consensus core requested
+ * it. Queued writes are combined and synced once. After a failed write or sync, no further write is reported as
+ * durable.
  */
 public final class LogWriter {
     private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
     private static final long MEDIUM_SYNC_NANOS = TimeUnit.SECONDS.toNanos(1);
     /**
-     * Limits how much is in doubt after a failed write, and tells the store what it may delete. The operating system
-     * writes back about as often by itself.
+     * The sync interval at durability LOW. It limits how many entries are in doubt after a failed write, and tells the
+     * store which files it may delete. The operating system writes back about as often by itself.
      */
     private static final long LOW_SYNC_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -57,31 +58,34 @@ public final class LogWriter {
     private NodeRecord record;
     private Durability durability;
     private boolean dead;
-    /** The next sync at a durability below HIGH; null if nothing was written since the last one. */
+    /** The timer of the next sync at a durability below HIGH; null if nothing was written since the last sync. */
     private Stage.@Nullable Timer nextSync;
 
     private long written;
     /** Index of the last entry that is known to be on disk. */
     private long synced;
 
-    /** How long appending has taken since the last sync, at HIGH: a store may sync there already. */
+    /**
+     * The time spent appending since the last sync, measured at durability HIGH, where a store may sync while it
+     * appends.
+     */
     private long appendNanos;
 
-    /** What the current turn has to append. Combined from consecutive writes. */
+    /** The entries that the current batch has to append, combined from consecutive writes. */
     private final List<LogEntry> entries = new ArrayList<>();
 
-    /** The last write of the current turn; 0 if there is none. */
+    /** The sequence number of the last write in the current batch; 0 if there is none. */
     private long sequence;
 
     private boolean mustSync;
 
-    /** Work for the log's stage. Returns what to run after the whole turn has succeeded. */
+    /** A task for the log thread. It returns a callback to run after the whole batch has succeeded. */
     @FunctionalInterface
     private interface Work {
         Runnable run() throws IOException;
     }
 
-    /** Another operation on the store, carried out in order with the writes. */
+    /** An operation on the log store that runs in order with the writes. */
     @FunctionalInterface
     interface StoreTask {
         void run(LogStore store) throws IOException;
@@ -121,7 +125,7 @@ public final class LogWriter {
         });
     }
 
-    /** How long the disk has not answered; 0 if nothing is pending. Thread-safe. */
+    /** Returns how long the disk has made no progress; 0 if no task is pending. Thread-safe. */
     long stalledNanos() {
         return open.nanos(environment.nanoTime());
     }
@@ -143,7 +147,7 @@ public final class LogWriter {
         changeRecord(change, () -> {});
     }
 
-    /** Changes the node's record, and runs a task on the log's stage once the change is on disk. */
+    /** Changes the node's record, and runs a task on the log thread once the change is on disk. */
     public void changeRecord(UnaryOperator<NodeRecord> change, Runnable after) {
         postAfterWrites(() -> {
             record = change.apply(record);
@@ -160,8 +164,8 @@ public final class LogWriter {
     }
 
     /**
-     * Sets the cluster's durability from here on. Earlier writes are synced first, so that the new level does not apply
-     * to them.
+     * Sets the durability level for subsequent writes. Earlier writes are synced first, so that the new level does not
+     * apply to them.
      */
     void durability(Durability level) {
         postAfterWrites(() -> {
@@ -170,7 +174,7 @@ public final class LogWriter {
         });
     }
 
-    /** Syncs all earlier writes, then runs a task on the log's stage. */
+    /** Syncs all earlier writes, then runs a task on the log thread. */
     void sync(Runnable after) {
         postAfterWrites(() -> {
             sync();
@@ -178,7 +182,7 @@ public final class LogWriter {
         });
     }
 
-    /** Syncs all earlier writes, then records that this node is no longer recovering. */
+    /** Syncs all earlier writes, then records that this node has finished recovering. */
     void endRecovery() {
         postAfterWrites(() -> {
             sync();
@@ -188,7 +192,7 @@ public final class LogWriter {
         });
     }
 
-    /** Syncs, records a clean shutdown and closes. Then runs a task on this stage. */
+    /** Syncs, records a clean shutdown and closes the files. Then runs a task on the log thread. */
     void close(Runnable after) {
         stage.execute(() -> {
             if (!dead) {
@@ -206,7 +210,7 @@ public final class LogWriter {
         });
     }
 
-    /** If closing one fails, the other is still closed. */
+    /** Closes the log store and the node file. If closing one fails, the other is still closed. */
     private void closeBoth() {
         for (AutoCloseable each : List.of(store, file)) {
             try {
@@ -234,7 +238,7 @@ public final class LogWriter {
                 persisted();
             }
         } catch (Throwable e) {
-            // Errors as well: the data was not written, so nothing after it may count.
+            // An Error is fatal too: the data was not written, so no later write may count as durable.
             fail(e);
             return;
         }
@@ -246,7 +250,7 @@ public final class LogWriter {
         if (level != durability) {
             sync();
             if (nextSync != null) {
-                nextSync.cancel(); // It may be later than the new level allows.
+                nextSync.cancel(); // The scheduled sync may be later than the new level allows.
                 nextSync = null;
             }
             record = record.withLastDurability(level);
@@ -256,9 +260,9 @@ public final class LogWriter {
     }
 
     /**
-     * A write or sync has failed. Data that was not synced may be lost, although the operating system still shows it to
-     * the next start. So the failure is recorded for that start, if possible. Below HIGH, such data was already
-     * acknowledged.
+     * Stops the node after a failed write or sync. Unsynced data may be lost although the operating system still
+     * returns it at the next start, so the failure is recorded for that start, if possible. At a durability below HIGH,
+     * such data was already acknowledged.
      */
     private void fail(Throwable cause) {
         dead = true;
@@ -282,7 +286,10 @@ public final class LogWriter {
         failed.accept(cause);
     }
 
-    /** A durable entry can't be read. The next start checks the whole log, see {@link StartingLog}. */
+    /**
+     * Stops the node because a durable entry can't be read. The next start checks the whole log; see
+     * {@link StartingLog}.
+     */
     private void failDamaged(CorruptLogException damage) {
         failed.accept(new HuckException.StorageFailed(
                 "ERR the log is damaged (" + damage.getMessage()
@@ -290,7 +297,10 @@ public final class LogWriter {
                 damage));
     }
 
-    /** Once there is an entry, an empty log means data loss, not a new node. */
+    /**
+     * Records that the log has had an entry, so that a later start treats an empty log as data loss and not as a new
+     * node.
+     */
     private void rememberThatThereWasALog() throws IOException {
         if (!record.founded() && store.last().index() > 0) {
             sync();
@@ -299,7 +309,10 @@ public final class LogWriter {
         }
     }
 
-    /** In the order given by {@link Effect.Persist}. Entries of consecutive writes are combined. */
+    /**
+     * Applies the parts of a write in the order that {@link Effect.Persist} specifies. Entries of consecutive writes
+     * are combined.
+     */
     private void apply(Effect.Persist persist) throws IOException {
         HardState hardState = persist.hardState();
         LogPosition reset = persist.reset();

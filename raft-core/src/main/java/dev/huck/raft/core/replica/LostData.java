@@ -3,11 +3,11 @@ package dev.huck.raft.core.replica;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.core.consensus.Raft;
 
-/** Explains to operators why the core can't continue, and what to do about it. */
+/** Turns the consensus core's data-loss exceptions into errors that tell the operator what happened and what to do. */
 final class LostData {
     private LostData() {}
 
-    /** The failure as the node reports it; unchanged if it is not about lost data. */
+    /** Returns the error that the node reports for a failure; the failure itself if it is not about lost data. */
     static Throwable explain(Throwable failure) {
         if (failure instanceof Raft.CommittedEntriesLost lost) {
             return new HuckException.StorageFailed(

@@ -6,25 +6,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Pending calls from this process. They are completed when the node ends, so that no caller waits forever. Any thread.
+ * The futures of pending administrative calls from this process. They fail when the node stops, so that no caller waits
+ * forever. Thread-safe.
  */
 final class OpenCalls {
     private final Set<CompletableFuture<?>> open = ConcurrentHashMap.newKeySet();
     private volatile boolean ended;
 
-    /** Adds a call. */
+    /** Tracks a call until its future completes. */
     @SuppressWarnings({"FutureReturnValueIgnored", "CollectionUndefinedEquality"
-    }) // nothing follows; futures are compared by identity
+    }) // the dependent future is not needed; futures are compared by identity
     void add(CompletableFuture<?> call) {
         open.add(call);
         call.whenComplete((result, problem) -> open.remove(call));
-        // Either end() sees this call, or this method sees that the node has ended.
+        // Either the shutdown sees this call in the set, or this method sees that the node has stopped.
         if (ended) {
             end(call);
         }
     }
 
-    /** The node has ended: completes all remaining calls with an unknown outcome. */
+    /** Fails all remaining calls with an unknown outcome. Called when the node has stopped. */
     void end() {
         ended = true;
         open.forEach(OpenCalls::end);

@@ -1,6 +1,6 @@
 package dev.huck.raft.core.replica;
 
-/** Measures how long a stage has made no progress. Thread-safe. */
+/** Measures how long a thread with pending tasks has made no progress. Thread-safe. */
 final class OpenWork {
     private int open;
     private long since;
@@ -17,8 +17,8 @@ final class OpenWork {
     }
 
     /**
-     * Returns the time since the last piece of work was finished, or since work began, in nanoseconds; 0 if the stage
-     * is idle.
+     * Returns the nanoseconds since the last task finished, or since the thread stopped being idle; 0 if no task is
+     * pending.
      */
     synchronized long nanos(long now) {
         return open == 0 ? 0 : now - since;

@@ -12,9 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients' requests that the core has accepted and whose outcome is not known yet. A proposed write stays here, even
- * if the leader changes, until its entry is applied or overwritten or it times out. Only then is it answered. Loop
- * stage only.
+ * Clients' requests that were passed to the consensus core and whose outcome is not known yet. A proposed write stays
+ * here, even across a leader change, until its entry is applied or overwritten or the write times out; only then is it
+ * answered. Used only on the event-loop thread.
  */
 final class Pending {
     private final Map<Long, Batch> handed = new HashMap<>();
@@ -25,12 +25,14 @@ final class Pending {
 
     private record Proposed(LogPosition position, List<Request> requests, long deadline, long turn) {}
 
-    /** Adds requests for which an effect will bring the outcome: reads, and writes that the core has rejected. */
+    /**
+     * Adds requests whose outcome a later effect will report: reads, and writes that the consensus core has rejected.
+     */
     void hand(long batch, List<Request> requests, long deadline) {
         handed.put(batch, new Batch(requests, deadline));
     }
 
-    /** Removes a batch whose outcome is known; null if it has already timed out. */
+    /** Removes and returns a batch whose outcome is known; null if the batch has already timed out. */
     @Nullable
     List<Request> take(long batch) {
         Batch found = handed.remove(batch);
@@ -42,12 +44,15 @@ final class Pending {
         proposed.addLast(new Proposed(position, requests, deadline, turn));
     }
 
-    /** The core's effects have been carried out. */
+    /** Ends an event-loop iteration, after the consensus core's effects have been executed. */
     void endTurn() {
         turn++;
     }
 
-    /** Removes the requests of a committed entry, by ordinal; null if it was proposed on another node. */
+    /**
+     * Removes and returns the requests of a committed entry, in the order of its commands; null if another node
+     * proposed the entry.
+     */
     Request @Nullable [] committed(LogEntry entry, List<Request> lost) {
         Request[] found = null;
         while (!proposed.isEmpty() && proposed.getFirst().position.index() <= entry.index()) {
@@ -62,8 +67,9 @@ final class Pending {
     }
 
     /**
-     * Removes requests whose entries were overwritten in this node's log store. The entries may still exist on others. Those
-     * of the current turn stay: they have not reached the store yet.
+     * Removes and returns the requests whose entries were overwritten in this node's log store. The entries may still
+     * exist on other nodes. Requests of the current event-loop iteration stay, as their entries have not reached the
+     * store yet.
      */
     List<Request> overwritten(long from) {
         List<Request> lost = new ArrayList<>();
@@ -103,7 +109,7 @@ final class Pending {
         return overdue;
     }
 
-    /** Removes all requests. */
+    /** Removes and returns all requests that wait for an effect of the consensus core. */
     List<Request> undecided() {
         List<Request> undecided = new ArrayList<>();
         handed.values().forEach(batch -> undecided.addAll(batch.requests));

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This engine's side of the seam. Other threads call it, so it answers from the loop's latest view, and leaves
- * everything else in the loop's mailbox.
+ * Implements the {@code Replicator} interface for Huck's own Raft engine. Other threads call it, so it answers queries
+ * from the event loop's latest status view, and posts all other calls to the loop's mailbox.
  */
 final class RaftReplicator implements Replicator {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");

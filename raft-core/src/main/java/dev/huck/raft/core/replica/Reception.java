@@ -11,8 +11,8 @@ import dev.huck.raft.core.watch.View;
 import dev.huck.raft.core.wire.Envelope;
 
 /**
- * Handles messages from peers that do not go to the core directly: those of other kinds, and those whose sender has to
- * be checked first, as it may be an old copy of a member. Loop stage only.
+ * Routes the peer messages that do not go directly to the consensus core: messages of other kinds, and Raft messages
+ * whose sender must first be verified, as it may be an old copy of a member. Runs only on the event-loop thread.
  */
 final class Reception implements PeerMessage.Handler {
     private final Group group;
@@ -32,7 +32,7 @@ final class Reception implements PeerMessage.Handler {
     @Override
     public void on(Message message) {
         if (group.peers.clusterId() == 0) {
-            // Only a cluster that was asked to admit this node knows its random store id.
+            // Adopt the sender's cluster: only a cluster that this node asked to join knows its random store id.
             group.peers.join(envelope.clusterId());
             group.writer.changeRecord(r -> r.withCluster(envelope.clusterId()));
         }
@@ -44,7 +44,7 @@ final class Reception implements PeerMessage.Handler {
     @Override
     public void on(Admission.JoinRequest request) {
         group.forming.spoke(sender, envelope.clusterId());
-        // If it was passed on, the node that did so has checked its sender.
+        // If the request was forwarded, the forwarding node has already verified its sender.
         if (request.passedOn()
                 || group.incarnations.isHeard(envelope, request.member().storeId(), group.raft.configuration())) {
             group.admissions.requested(request, envelope.clusterId(), View.of(group.raft));

@@ -34,15 +34,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes clients' commands through the loop: to the core in as few entries and rounds as possible, and to the machine
- * stage with the outcome. Loop stage only, unless stated otherwise.
+ * Moves clients' commands through the event loop: into the consensus core, in as few log entries and ReadIndex rounds
+ * as possible, and on to the state machine thread with their outcome. Runs only on the event-loop thread, unless stated
+ * otherwise.
  */
 public final class Requests {
     private static final int COMMANDS_AN_ENTRY = 1024;
     private static final long BYTES_AN_ENTRY = 1 << 20;
-    /** Shorter entries are not compressed: they cost a sync and a round trip anyway. */
+    /** Smaller entries are not compressed, because a sync and a round trip dominate their cost anyway. */
     private static final long COMPRESSED_FROM = 16 << 10;
-    /** Nor are much longer ones: that takes three times their memory. */
+    /** Larger entries are not compressed, because compression needs three times their memory. */
     private static final long COMPRESSED_TO = 64 << 20;
 
     private static final long SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -50,7 +51,10 @@ public final class Requests {
             "UNKNOWN the command was sent to the cluster, but its outcome is unknown: check whether it was applied"
                     + " before retrying";
 
-    /** Also sent to other nodes, which then know that their client's command may be sent again. */
+    /**
+     * The error for a command that was not executed because the leader changed. A follower that receives it knows that
+     * the forwarded command may be sent again.
+     */
     static final String CHANGED = "BUSY leadership has just changed; nothing was done, try again";
 
     private static final String STOPPING = "CLUSTERDOWN the node is stopping; nothing was done";
@@ -66,21 +70,21 @@ public final class Requests {
     private final GroupCommit group;
     private final LongEntries longEntries;
     private final Requeue requeue = new Requeue();
-    /** Requests that wait to be sent together, and since when the first one has waited. */
+    /** The writes queued for the next entry, and since when the first of them has been queued. */
     private List<Request> writes = new ArrayList<>();
 
     private long writesSince;
     private long writesBytes;
-    /** Whether a timer is set to check them again, and when it fires. */
+    /** Whether a timer is set to check the queued writes again, and when the timer fires. */
     private boolean looking;
 
     private long lookAt;
     private List<Request> reads = new ArrayList<>();
     private final Consumer<Runnable> turns;
     private boolean sweeping;
-    /** Number of the last batch of writes or reads that the core was given. */
+    /** The number of the last batch of writes or reads that was passed to the consensus core. */
     private long batches;
-    /** Batch number of the pending question about the commit index, less than 0; 0 for none. */
+    /** The batch number, always negative, of the pending request for the commit index; 0 if no request is pending. */
     private long question;
 
     private long questions;
@@ -120,7 +124,7 @@ public final class Requests {
         this.longEntries = new LongEntries(() -> environment.stage("entries"), turns, this::admit);
     }
 
-    /** Adds requests that have arrived. */
+    /** Queues newly arrived requests as writes, reads or commands to forward. */
     void add(List<Request> requests) {
         if (writes.isEmpty()) {
             writesSince = environment.nanoTime();
@@ -147,7 +151,7 @@ public final class Requests {
         writesBytes += command(write).encodedLength();
     }
 
-    /** The first entry of a term has ended the commands with these ranks, which waited for others. */
+    /** Records the ranks of the blocked commands that the first entry of a term has cancelled. */
     void released(long term, List<Long> ranks) {
         lookAfterRequeue();
         requeue.released(term, ranks);
@@ -159,7 +163,7 @@ public final class Requests {
         if (requeue.isDue(leadsIn, now)) {
             endRequeue();
         }
-        // With another redirect, clients get an error instead, and nothing comes back.
+        // In the other redirect modes, the clients of cancelled commands get an error, so no command is sent again.
         if (leadsIn != 0 && !requeue.hasBegun(leadsIn) && options.redirect() == Redirect.FORWARD) {
             long patience = raft.configuration().settings().electionMinNanos();
             requeue.begin(leadsIn, now + patience);
@@ -174,7 +178,7 @@ public final class Requests {
         requeue.end().forEach(this::addWrite);
     }
 
-    /** Passes waiting requests to the core, in as few entries and rounds as possible. */
+    /** Passes the queued requests to the consensus core, in as few log entries and ReadIndex rounds as possible. */
     void admit() {
         lookAfterRequeue();
         long now = environment.nanoTime();
@@ -188,8 +192,8 @@ public final class Requests {
         }
         writes = inOrder(inTheirTerm(writes));
         reads = inOrder(inTheirTerm(reads));
-        // Writes wait until it is clear which node leads, and whether the last leader has taken what was forwarded
-        // before them.
+        // Writes wait until a leadership transfer has ended, and until it is known whether the previous leader accepted
+        // the commands forwarded before them.
         if (raft.transferee() == 0 && (raft.role() != Role.LEADER || forwarder.isEmpty())) {
             admitWrites(now, deadline);
         }
@@ -202,7 +206,7 @@ public final class Requests {
         }
     }
 
-    /** The turn's effects have been carried out. Sets how many requests may wait in the mailbox. */
+    /** Ends an event-loop iteration, and sets how many requests may queue in the mailbox without waking the loop. */
     void endTurn(Patience patience) {
         pending.endTurn();
         int mostWrites = group.patience(writes.size(), COMMANDS_AN_ENTRY, environment.nanoTime());
@@ -246,11 +250,14 @@ public final class Requests {
         if (from > 0) {
             writes = new ArrayList<>(writes.subList(from, writes.size()));
             writesSince = now;
-            writesBytes = writes.isEmpty() ? 0 : writesBytes; // Some may have been removed meanwhile.
+            writesBytes = writes.isEmpty() ? 0 : writesBytes; // Reset the byte count, as some writes may have been removed from the queue without being subtracted.
         }
     }
 
-    /** The core appends an entry at once, or rejects the batch and says why in an effect. */
+    /**
+     * Proposes a batch. The consensus core either appends an entry at once, or rejects the batch and gives the reason
+     * in an effect.
+     */
     private void propose(Event.Propose event, List<Request> requests, long now, long deadline) {
         long before = raft.last().index();
         raft.step(now, event);
@@ -262,7 +269,10 @@ public final class Requests {
         }
     }
 
-    /** The writes of the next entry: those that are being encoded, or as many as it may have. A long one is alone. */
+    /**
+     * Returns the writes of the next entry: those already being encoded, or as many as fit. A large write gets an entry
+     * of its own.
+     */
     private List<Request> nextEntry(int from) {
         List<Request> begun = longEntries.begun();
         int to = from + begun.size();
@@ -281,14 +291,14 @@ public final class Requests {
         return List.copyOf(writes.subList(from, to));
     }
 
-    /** All members must be able to read what is compressed. */
+    /** Whether entries may be compressed, which requires that all members can read compressed entries. */
     private boolean compresses() {
         return options.compression()
                 && raft.role() == Role.LEADER
                 && raft.configuration().protocol() >= 3;
     }
 
-    /** The origins of the writes; empty if none has one, or if not all members can read them. */
+    /** Returns the origins of the writes; empty if no write has an origin, or if not all members can read origins. */
     private List<@Nullable Origin> origins(List<Request> next) {
         boolean hasOrigins = false;
         for (Request write : next) {
@@ -302,7 +312,7 @@ public final class Requests {
         return origins;
     }
 
-    /** Whether a command exceeds the usual size of a message. It gets an entry of its own. */
+    /** Whether a command exceeds the usual size of an append message. Such a command gets an entry of its own. */
     private boolean isLong(Request write) {
         return raft.role() == Role.LEADER
                 && command(write).encodedLength() > raft.limits().appendBytes();
@@ -314,7 +324,7 @@ public final class Requests {
 
     private boolean waitsForMore(long now) {
         if (group.waitsForCommit(writesSince, now)) {
-            return true; // The timer's turn calls this method again, and so does each heartbeat.
+            return true; // The commit leads to another call of this method, and so does each heartbeat.
         }
         long left = group.waitsForClients(writes.size(), now);
         if (left > 0 && (!looking || now + left - lookAt < 0)) {
@@ -328,7 +338,7 @@ public final class Requests {
         return left > 0;
     }
 
-    /** Forwarded requests name the term in which they were accepted, and are not executed in any other. */
+    /** Fails the forwarded requests that were accepted in another term, and returns the remaining requests. */
     private List<Request> inTheirTerm(List<Request> requests) {
         List<Request> late = new ArrayList<>();
         for (Request request : requests) {
@@ -346,7 +356,10 @@ public final class Requests {
         return rest;
     }
 
-    /** Gives back what would overtake earlier commands of its connection that were given back. */
+    /**
+     * Hands back for a retry the requests that would overtake earlier, already handed-back commands of their
+     * connection, and returns the remaining requests.
+     */
     private List<Request> inOrder(List<Request> requests) {
         if (requests.stream().allMatch(Request::isInOrder)) {
             return requests;
@@ -425,7 +438,10 @@ public final class Requests {
         }
     }
 
-    /** A read needs the current commit index. Only one question is asked at a time, and it is repeated for a while. */
+    /**
+     * Requests the current commit index for a read with bounded staleness. Only one request is pending at a time, and a
+     * rejected request is retried for one election timeout.
+     */
     void refresh() {
         wantedUntil = environment.nanoTime() + raft.configuration().settings().electionMinNanos();
         ask();
@@ -446,7 +462,10 @@ public final class Requests {
         }
     }
 
-    /** Entries were overwritten on this node. They may still exist on others. */
+    /**
+     * Fails the writes whose entries were overwritten on this node. Their outcome is unknown, as the entries may still
+     * exist on other nodes.
+     */
     void overwritten(long from) {
         fail(pending.overwritten(from), UNKNOWN);
     }
@@ -455,7 +474,7 @@ public final class Requests {
         return pending.isEmpty() && forwarder.isEmpty() && writes.isEmpty() && requeue.isEmpty();
     }
 
-    /** Bytes of forwarded commands in flight to the leader, without the newest one. */
+    /** Returns the bytes of forwarded commands in flight to the leader, excluding the newest command. */
     public long forwardedBeforeLast() {
         return forwarder.sentBeforeLast();
     }
@@ -469,12 +488,12 @@ public final class Requests {
         writes = new ArrayList<>();
         fail(reads, "CLUSTERDOWN the node is stopping; nothing was read");
         reads = new ArrayList<>();
-        pending.endTurn(); // An exception may have cut the last one short.
+        pending.endTurn(); // An exception may have interrupted the last event-loop iteration.
         fail(pending.overwritten(0), UNKNOWN);
         fail(pending.undecided(), "CLUSTERDOWN the node is stopping; nothing was read");
     }
 
-    /** Passes committed entries to the machine, together with the requests that proposed them. */
+    /** Passes committed entries to the state machine, together with the requests that proposed them. */
     void apply(List<LogEntry> entries) {
         List<Request @Nullable []> requests = new ArrayList<>(entries.size());
         List<Request> lost = new ArrayList<>();
@@ -512,7 +531,7 @@ public final class Requests {
         }
     }
 
-    /** Gives commands back if another attempt can succeed; else answers them. */
+    /** Hands rejected commands back for a retry if another attempt can succeed; otherwise fails them with an error. */
     private void refuse(List<Request> requests, Rejection reason) {
         boolean retries = reason == Rejection.NOT_LEADER
                 && !stopped

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shuts a node down: transfers leadership, lets clients go, waits briefly for requests in progress, and closes the stages in
- * order.
+ * Shuts a node down: transfers leadership, redirects the clients, waits briefly for requests in progress, and stops the
+ * threads in order.
  */
 final class Shutdown {
     private static final long CLOSING_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -35,28 +35,26 @@ final class Shutdown {
     private final Runnable files;
 
     private volatile boolean isUnderWay;
-    /** Whether this node led when it was told to stop. */
+    /** Whether this node was the leader at some point during the shutdown. */
     private boolean led;
 
-    /** The node's clients. */
+    /** The operations that a shutdown performs on the node's client connections. */
     interface Clients {
-        /** Tells them to move to a node; completed when they have, or have had enough time. */
+        /** Tells the clients to move to another node; completes when they have moved or a timeout has expired. */
         CompletionStage<Void> move(long store);
 
-        /** Takes no more commands. */
+        /** Stops accepting commands from clients. */
         void stop();
 
-        /** Whether any of their commands is not answered yet. */
+        /** Whether any client's command is not answered yet. */
         boolean areWaiting();
     }
 
     /**
-     * Creates the object.
-     *
-     * @param stage the loop stage
-     * @param turns runs a task in a turn of the loop
-     * @param isIdle whether no command is in progress on this stage
-     * @param files closes what accesses files other than the log
+     * @param stage the event-loop thread
+     * @param turns runs a task in an event-loop iteration
+     * @param isIdle tells whether no command is in progress on the event-loop thread
+     * @param files closes the components that access files other than the log
      */
     Shutdown(
             Environment environment,
@@ -81,7 +79,10 @@ final class Shutdown {
         this.files = files;
     }
 
-    /** Transfers leadership, lets clients go, waits briefly for requests in progress, then runs a task on this stage. */
+    /**
+     * Transfers leadership, redirects the clients, waits briefly for requests in progress, then runs a task on the
+     * event-loop thread.
+     */
     void wind(Runnable then) {
         turns.accept(() -> {
             isUnderWay = true;
@@ -89,7 +90,7 @@ final class Shutdown {
         });
     }
 
-    /** Whether the node was told to stop. Thread-safe. */
+    /** Whether the shutdown has begun. Thread-safe. */
     boolean isUnderWay() {
         return isUnderWay;
     }
@@ -101,7 +102,7 @@ final class Shutdown {
     private void handOver(long until, Runnable then) {
         boolean hands = handsOver();
         led |= hands;
-        // Clients are told to go to the new leader, which may not be known yet.
+        // Clients are redirected to the new leader, so wait until the new leader is known.
         boolean done = !hands && (raft.leader() != 0 || !led);
         if (done || environment.nanoTime() - until > 0) {
             letGo(then);
@@ -110,7 +111,7 @@ final class Shutdown {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // what follows is in what it runs
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback continues the shutdown
     private void letGo(Runnable then) {
         long leader = raft.leader();
         CompletionStage<Void> gone = leader == 0 || leader == raft.storeId()
@@ -123,7 +124,7 @@ final class Shutdown {
     }
 
     private void drain(long until, Runnable then) {
-        // It may have been elected again meanwhile. Commands may also be on other stages, and wait there for a leader.
+        // This node may have been elected again meanwhile. Commands may also be waiting for a leader on other threads.
         boolean idle = !handsOver() && isIdle.getAsBoolean() && !clients.areWaiting() && !machine.owesReceipts();
         if (idle || environment.nanoTime() - until > 0) {
             stage.execute(then);
@@ -132,8 +133,11 @@ final class Shutdown {
         }
     }
 
-    /** Returns whether this node leads other nodes. If so, starts a transfer unless one is in progress. */
-    @SuppressWarnings("FutureReturnValueIgnored") // the role is checked again
+    /**
+     * Returns whether this node is the leader of a cluster with other voters. If so, starts a leadership transfer
+     * unless one is in progress.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the caller polls the role instead of the future
     private boolean handsOver() {
         boolean leads = raft.role() == Role.LEADER && !raft.configuration().isSoleVoter(raft.storeId());
         if (leads && raft.transferee() == 0) {
@@ -147,7 +151,7 @@ final class Shutdown {
     }
 
     /**
-     * Closes the machine, then the log, then the rest. Does not wait forever for a disk that hangs.
+     * Closes the state machine, then the log, then the other files. Does not wait forever for a hung disk.
      *
      * @param end runs once when everything is closed; takes the error if something could not be closed
      */
@@ -163,7 +167,7 @@ final class Shutdown {
                         null));
             }
         });
-        // The last replies have to be written before anything that they need is closed.
+        // The last replies must be written before any resource that they need is closed.
         machine.close(() -> {
             machineEnded.set(true);
             writer.close(() -> {

@@ -17,7 +17,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The loop's part of snapshots: takes them one at a time, and exchanges pieces of them with peers. */
+/**
+ * Coordinates snapshots for the event loop: takes one snapshot at a time, and reads and stores the snapshot chunks
+ * exchanged with peers.
+ */
 final class Snapshotting {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     private static final long RETRY_NANOS = 1_000_000_000L;
@@ -32,7 +35,7 @@ final class Snapshotting {
     private final Consumer<Runnable> loop;
     private final List<CompletableFuture<Long>> wanted = new ArrayList<>();
     private final Environment environment;
-    /** Files stage only. */
+    /** Limits the rate at which snapshots are sent. Used only on the file thread. */
     private final Throttle throttle;
 
     private boolean capturing;
@@ -50,7 +53,8 @@ final class Snapshotting {
         this.throttle = new Throttle(bytesPerSecond);
         this.files = files;
         this.filesStage = filesStage;
-        // A node must not be considered stuck because a piece waits for its turn.
+        // Under a rate limit, use smaller chunks, so that the delay between chunks does not make the transfer look
+        // stuck.
         this.chunkBytes = bytesPerSecond == 0
                 ? chunkBytes
                 : (int) Math.min(chunkBytes, Math.max(SMALLEST_CHUNK, bytesPerSecond / CHUNKS_A_SECOND));
@@ -59,7 +63,7 @@ final class Snapshotting {
         this.loop = loop;
     }
 
-    /** Loop stage only. */
+    /** Starts a snapshot unless one is being taken. Called only on the event-loop thread. */
     void capture() {
         if (!capturing) {
             capturing = true;
@@ -67,7 +71,10 @@ final class Snapshotting {
         }
     }
 
-    /** A snapshot is requested. Loop stage only. */
+    /**
+     * Takes a snapshot on request, and completes the future with the snapshot's index. Called only on the event-loop
+     * thread.
+     */
     void request(LogPosition newest, CompletableFuture<Long> future) {
         if (!capturing && machine.appliedIndex() <= newest.index()) {
             future.completeExceptionally(new HuckException.Rejected("ERR Nothing new to snapshot"));
@@ -77,14 +84,14 @@ final class Snapshotting {
         }
     }
 
-    /** Loop stage only. */
+    /** Completes the pending snapshot requests. Called only on the event-loop thread. */
     void saved(LogPosition position) {
         capturing = false;
         wanted.forEach(future -> future.complete(position.index()));
         wanted.clear();
     }
 
-    /** Loop stage only. */
+    /** Fails the pending snapshot requests. Called only on the event-loop thread. */
     void abandoned(String reason) {
         capturing = false;
         wanted.forEach(future -> future.completeExceptionally(new HuckException.Rejected("ERR " + reason)));
@@ -95,7 +102,7 @@ final class Snapshotting {
         filesStage.execute(() -> readNow(read));
     }
 
-    /** Answers as if there were no snapshot. */
+    /** Answers a request for a snapshot chunk as if there were no snapshot. */
     void refuse(Effect.ReadChunk read) {
         events.accept(nothing(read));
     }
@@ -121,7 +128,7 @@ final class Snapshotting {
                 filesStage.schedule(wait, () -> events.accept(event));
             }
         } catch (IOException e) {
-            // The damaged snapshot is set aside. The core asks again after a while, when there is a new one.
+            // The damaged snapshot has been set aside. The consensus core asks again later, when a new snapshot exists.
             LOG.warn("can't read a snapshot to send to a peer; taking a new one: {}", e.getMessage());
             loop.accept(this::capture);
             events.accept(nothing(read));
@@ -147,8 +154,8 @@ final class Snapshotting {
                     published == null ? null : published.configuration(),
                     published == null ? 0 : published.stamp()));
         } catch (IOException e) {
-            // Nothing was acknowledged, and the previous state is intact. The leader starts again; there may be space
-            // by then.
+            // No chunk was acknowledged, and the previous state is intact. The leader restarts the transfer; the disk
+            // may have space by then.
             LOG.warn("can't receive a snapshot; retrying: {}", e.getMessage());
             filesStage.schedule(RETRY_NANOS, () -> events.accept(new Event.ChunkStored(store.position(), 0, null, 0)));
         }

@@ -11,8 +11,6 @@ final class Throttle {
     private long freeAt;
 
     /**
-     * Creates a throttle.
-     *
      * @param bytesPerSecond the limit; 0 for none
      */
     Throttle(long bytesPerSecond) {
@@ -20,11 +18,11 @@ final class Throttle {
     }
 
     /**
-     * Adds bytes to be sent.
+     * Reserves capacity for bytes that are about to be sent.
      *
      * @param now monotonic nanoseconds
      * @param bytes the number of bytes
-     * @return nanoseconds to wait before sending them
+     * @return the nanoseconds to wait before sending the bytes
      */
     long take(long now, long bytes) {
         if (bytesPerSecond == 0) {

@@ -1,5 +1,5 @@
 /**
- * The shell around one consensus core: its loop, its stream of durable writes, and the way of clients' commands through
- * it.
+ * The runtime around one consensus core: its event loop, its ordered durable writes, and the path of clients' commands
+ * through the core.
  */
 package dev.huck.raft.core.replica;

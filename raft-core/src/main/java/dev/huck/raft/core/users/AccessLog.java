@@ -6,18 +6,18 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** What was refused on this node, for {@code ACL LOG}. Thread-safe. */
+/** The commands and logins that this node has denied, for {@code ACL LOG}. Thread-safe. */
 public final class AccessLog {
     private static final int KEPT = 128;
-    /** Equal events within this time are one. */
+    /** Equal denials within this time are counted in one entry. */
     private static final long TOGETHER_MILLIS = 60_000;
-    /** Redis has no limit; an object is a key or a name that a client has sent. */
+    /** The maximum stored length of a key or name that a client has sent. Redis has no such limit. */
     private static final int LONGEST = 256;
 
     private final Deque<Event> newestFirst = new ArrayDeque<>();
     private long events;
 
-    /** Something that was refused, perhaps several times. */
+    /** One entry of {@code ACL LOG}: a denial, and how often it occurred. */
     public static final class Event {
         private final long id;
         private final Denial.Reason reason;
@@ -55,12 +55,12 @@ public final class AccessLog {
             return reason.word();
         }
 
-        /** Where the command was: {@code toplevel}, {@code multi} or {@code lua}. */
+        /** The context in which the command was denied: {@code toplevel}, {@code multi} or {@code lua}. */
         public String context() {
             return context;
         }
 
-        /** The command, key or channel; for a login, the command by which it was tried. */
+        /** The denied command, key or channel; for a failed login, the command that attempted the login. */
         public String object() {
             return object;
         }
@@ -69,7 +69,7 @@ public final class AccessLog {
             return user;
         }
 
-        /** The client, as the first event had it. */
+        /** The description of the client at the first denial. */
         public String client() {
             return client;
         }
@@ -78,12 +78,12 @@ public final class AccessLog {
             return count;
         }
 
-        /** Milliseconds since the epoch. */
+        /** The time of the first denial, in milliseconds since the epoch. */
         public long created() {
             return created;
         }
 
-        /** Milliseconds since the epoch. */
+        /** The time of the latest denial, in milliseconds since the epoch. */
         public long updated() {
             return updated;
         }
@@ -116,7 +116,7 @@ public final class AccessLog {
         return text.length() <= LONGEST ? text : text.substring(0, LONGEST);
     }
 
-    /** The newest events, the last one first. */
+    /** Returns the newest entries, newest first. */
     public synchronized List<Event> newest(long most) {
         List<Event> newest = new ArrayList<>();
         for (Event event : newestFirst) {
@@ -127,7 +127,7 @@ public final class AccessLog {
         return newest;
     }
 
-    /** Forgets all. */
+    /** Removes all entries. */
     public synchronized void clear() {
         newestFirst.clear();
     }

@@ -2,7 +2,10 @@ package dev.huck.raft.core.users;
 
 import java.util.List;
 
-/** The categories of commands: Redis's, in the order of {@code ACL CAT}, and one for Huck's own commands. */
+/**
+ * The ACL categories of commands: Redis's categories in the order of {@code ACL CAT}, and {@code raft} for Huck's own
+ * commands.
+ */
 public final class Categories {
     public static final List<String> ALL = List.of(
             "keyspace",

@@ -12,8 +12,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which commands are allowed: all or none, and exceptions, of which the last one that fits counts. They are kept as text;
- * what a category consists of is for each build to say. Immutable.
+ * The commands that an ACL selector allows: all or none, followed by exceptions, of which the last match wins. The
+ * exceptions are kept as text, so each build decides which commands a category contains. Immutable.
  */
 final class CommandRules {
     static final CommandRules NONE = new CommandRules(false, List.of());
@@ -21,7 +21,7 @@ final class CommandRules {
 
     private final boolean all;
     private final List<String> exceptions;
-    /** What was decided, by the name of a command. There are no more names than commands. */
+    /** Caches the decision for each command name. The number of declared commands bounds its size. */
     private final Map<String, Boolean> decided = new ConcurrentHashMap<>();
 
     private CommandRules(boolean all, List<String> exceptions) {
@@ -30,7 +30,7 @@ final class CommandRules {
     }
 
     /**
-     * Adds a rule, in place of earlier ones for the same command or its subcommands.
+     * Returns these rules with one rule added, which replaces earlier rules for the same command or its subcommands.
      *
      * @param rule such as {@code +get}, {@code -@write} or {@code +client|id}
      */
@@ -54,7 +54,7 @@ final class CommandRules {
         return new CommandRules(all, List.copyOf(kept));
     }
 
-    /** Whether a name means another one, too: itself, or a command its subcommands. */
+    /** Whether a name covers another name: the two are equal, or the other is one of its subcommands. */
     private static boolean covers(String name, String other) {
         return other.startsWith(name) && (other.length() == name.length() || other.charAt(name.length()) == '|');
     }
@@ -66,8 +66,8 @@ final class CommandRules {
     /**
      * Whether a command is allowed.
      *
-     * @param spec its description; null for a command that a machine has but does not declare, to which categories other
-     *     than {@code @all} do not apply
+     * @param spec the command's specification; null for a command that the state machine does not declare, to which no
+     *     category but {@code @all} applies
      */
     boolean allow(@Nullable CommandSpec spec, Command command) {
         if (exceptions.isEmpty()) {
@@ -87,7 +87,10 @@ final class CommandRules {
                         && decide(spec.name(), spec.allCategories(), "|" + firstArgument(command)));
     }
 
-    /** A first argument can be allowed by itself, as in {@code +select|0}. */
+    /**
+     * Returns the first argument in lower case, as a rule such as {@code +select|0} can allow a command with one
+     * particular first argument.
+     */
     private static String firstArgument(Command command) {
         return Words.of(command.bytes(0)).toLowerCase(Locale.ROOT);
     }
@@ -113,7 +116,7 @@ final class CommandRules {
         return Objects.hash(all, exceptions);
     }
 
-    /** As Redis shows them. */
+    /** Returns the rules in the format that Redis prints. */
     @Override
     public String toString() {
         String rules = all ? "+@all" : "-@all";

@@ -1,6 +1,6 @@
 package dev.huck.raft.core.users;
 
-/** The cluster's users, as the last applied entry has left them. Machine stage only. */
+/** Holds the cluster's ACL users as of the last applied log entry. Used only on the state machine thread. */
 public final class CurrentUsers {
     private UserTable table;
 

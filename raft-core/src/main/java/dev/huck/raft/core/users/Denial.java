@@ -1,15 +1,18 @@
 package dev.huck.raft.core.users;
 
 /**
- * Why a command may not run.
+ * The reason why a user's ACL rules deny a command.
  *
- * @param reason what is missing
- * @param object the command, key or channel; one character a byte
- * @param place the argument, from 0; -1 for the command itself
+ * @param reason the kind of permission that is missing
+ * @param object the denied command, key or channel, with one character for each byte
+ * @param place the index of the denied argument, from 0; -1 if the command itself is denied
  */
 public record Denial(Reason reason, String object, int place) {
 
-    /** What a user may not use. In the order in which it is checked, so the last one has come farthest. */
+    /**
+     * The kinds of missing permission, in the order in which they are checked; a later kind means that more checks
+     * passed.
+     */
     public enum Reason {
         COMMAND("run the '%s' command", "run the '%s' command"),
         KEY("access one of the keys used as arguments", "access the '%s' key"),
@@ -25,13 +28,13 @@ public record Denial(Reason reason, String object, int place) {
             this.explained = explained;
         }
 
-        /** The name in {@code ACL LOG}. */
+        /** Returns the name of this reason in {@code ACL LOG}. */
         public String word() {
             return name().toLowerCase(java.util.Locale.ROOT);
         }
     }
 
-    /** Whether it was found later than another one. */
+    /** Whether this denial occurred at a later step of the checks than another denial. */
     boolean isAfter(Denial other) {
         int order = reason.compareTo(other.reason);
         return order > 0 || (order == 0 && place > other.place);
@@ -42,7 +45,7 @@ public record Denial(Reason reason, String object, int place) {
         return "NOPERM this user has no permissions to " + reason.told.replace("%s", object);
     }
 
-    /** The answer of {@code ACL DRYRUN}, which names what is missing. */
+    /** Returns the reply of {@code ACL DRYRUN}, which names the denied command, key or channel. */
     public String explanation() {
         return "This user has no permissions to " + reason.explained.replace("%s", object);
     }

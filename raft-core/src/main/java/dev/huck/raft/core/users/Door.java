@@ -11,14 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets clients in at this node: the cluster's users, and anyone who knows the password with which the node was started.
- * No entry of the log can take that way in, so one wrong rule locks nobody out for good. Thread-safe.
+ * Authenticates clients at this node: the cluster's ACL users, and any client that knows the password with which the
+ * node was started. No log entry can disable that startup password, so a wrong ACL rule can't lock the operator out
+ * permanently. Thread-safe.
  */
 public final class Door {
-    /** Redis's answer, which does not say what was wrong. */
+    /** Redis's error for a failed login, which does not reveal whether the name or the password was wrong. */
     static final String WRONG = "WRONGPASS invalid username-password pair or user is disabled.";
 
-    /** What the password for an unknown user is compared with. */
+    /** The dummy hash with which an unknown user's password is compared, so that the check takes the usual time. */
     private static final List<String> NOBODYS = List.of("0".repeat(64));
 
     private static final Logger LOG = LoggerFactory.getLogger(Door.class);
@@ -34,9 +35,7 @@ public final class Door {
     private volatile boolean isSettled;
 
     /**
-     * Creates the door.
-     *
-     * @param password with which the node was started
+     * @param password the password with which the node was started, if any
      * @param users returns the cluster's users, as this node knows them
      * @param clock monotonic nanoseconds
      * @param wall nanoseconds since the epoch
@@ -55,7 +54,10 @@ public final class Door {
         return users.get();
     }
 
-    /** The node has applied what it had before its start, so it knows at least the users that it knew then. */
+    /**
+     * Records that the node has replayed the log it had before this start, so its users are at least as recent as
+     * before the restart.
+     */
     public void settle() {
         isSettled = true;
     }
@@ -64,7 +66,7 @@ public final class Door {
         return isSettled;
     }
 
-    /** What was refused on this node. */
+    /** Returns this node's log of denied commands and logins. */
     public AccessLog log() {
         return log;
     }
@@ -76,7 +78,7 @@ public final class Door {
         return all;
     }
 
-    /** A user; null if there is none of this name. */
+    /** Returns the user with the given name; null if there is none. */
     public @Nullable User user(String name) {
         return user(name, users.get());
     }
@@ -87,21 +89,21 @@ public final class Door {
         return user == null && name.equals(User.DEFAULT) ? ownDefault : user;
     }
 
-    /** The rules from which a user begins that is not in the cluster's table yet. */
+    /** Returns the initial rules of a user that is not in the cluster's user table yet. */
     public List<String> base(String name) {
         return name.equals(User.DEFAULT) ? ownDefault.rules() : List.of();
     }
 
-    /** What became of a login. */
+    /** The result of a password check. */
     enum Outcome {
         WRONG,
-        /** In, with the rights of the user. */
+        /** The client is authenticated with the permissions of the named user. */
         USER,
-        /** In by the node's own password, with all rights. */
+        /** The client is authenticated by the node's startup password, with all permissions. */
         OWNER
     }
 
-    /** Checks a password. An unknown user takes as long as a known one. */
+    /** Checks a password. The check takes as long for an unknown user as for a known user. */
     Outcome check(String name, byte[] password) {
         String hash = Passwords.hash(password);
         User user = user(name);
@@ -116,7 +118,10 @@ public final class Door {
         return clock.getAsLong() - started;
     }
 
-    /** How long a login from this host has to wait, in nanoseconds; more than {@link Guesses#LONGEST} if in vain. */
+    /**
+     * Returns the nanoseconds by which a login from this host is delayed; above {@link Guesses#LONGEST} the login is
+     * refused.
+     */
     long delay(String host, String name) {
         return guesses.delay(Guesses.place(host, name), now());
     }
@@ -138,14 +143,17 @@ public final class Door {
         log.add(denial.reason(), isCarried ? "multi" : "toplevel", denial.object(), name, client, wallMillis());
     }
 
-    /** Every node notes this, as none knows the connection; but not again when it applies its log after a start. */
+    /**
+     * Logs a denial inside a script. Every node logs it, as no node knows the client's connection; but not while
+     * replaying its log after a start.
+     */
     public void deniedInScript(Denial denial, String name) {
         if (isSettled) {
             log.add(denial.reason(), "lua", denial.object(), name, () -> "user=" + name, wallMillis());
         }
     }
 
-    /** This node's clock, as in {@link AccessLog.Event}. */
+    /** Returns this node's wall-clock time in milliseconds, as used in {@link AccessLog.Event}. */
     public long wallMillis() {
         return wall.getAsLong() / 1_000_000;
     }

@@ -3,11 +3,12 @@ package dev.huck.raft.core.users;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Slows down those who guess passwords. After a few wrong ones, each takes a tenth of a second, one after the other, over all
- * connections of a host that try the same user; right ones then take their turn, too, or the wait would tell them apart.
+ * Slows down password guessing. After a few failed logins, each further failure adds a delay of a tenth of a second,
+ * shared by all connections of a host that try the same user. Correct passwords are delayed too, because otherwise the
+ * response time would reveal them.
  *
- * <p>Hosts and users share a fixed number of places, so that guessing takes no memory; sharing one only makes it slower.
- * Thread-safe.
+ * <p>Pairs of host and user are hashed into a fixed number of buckets, so that guessing can't exhaust memory; a
+ * collision only lengthens the delay. Thread-safe.
  */
 final class Guesses {
     static final long EACH = 100_000_000L;
@@ -18,9 +19,9 @@ final class Guesses {
     private static final long BETWEEN_LOGS = 60_000_000_000L;
     private static final int PLACES = 4096;
 
-    /** By place: until when the guesses so far are paid for. */
+    /** For each bucket, the time at which the penalty for its failed logins ends. */
     private final AtomicLongArray paid = new AtomicLongArray(PLACES);
-    /** By place: until when nothing more is logged. */
+    /** For each bucket, the time until which no further failed login is logged. */
     private final AtomicLongArray quiet = new AtomicLongArray(PLACES);
 
     static int place(String host, String user) {
@@ -28,7 +29,7 @@ final class Guesses {
     }
 
     /**
-     * How long an answer has to wait.
+     * Returns the nanoseconds by which the reply to a login must be delayed.
      *
      * @param now nanoseconds since the node's start
      */
@@ -40,7 +41,7 @@ final class Guesses {
         paid.updateAndGet(place, until -> Math.max(until, now) + EACH);
     }
 
-    /** Whether a wrong password is news for the log. */
+    /** Whether a failed login should be logged, which happens at most once a minute for each bucket. */
     boolean isNews(int place, long now) {
         long until = quiet.get(place);
         return now >= until && quiet.compareAndSet(place, until, now + BETWEEN_LOGS);

@@ -4,12 +4,12 @@ import dev.huck.raft.api.internal.Glob;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keys that a user may read, write, or both.
+ * A pattern of keys that an ACL user may read, write, or both.
  *
- * @param text the pattern
- * @param reads whether they may be read
- * @param writes whether they may be written
- * @param glob the same pattern
+ * @param text the glob pattern as text
+ * @param reads whether matching keys may be read
+ * @param writes whether matching keys may be written
+ * @param glob the compiled pattern
  */
 record KeyPattern(String text, boolean reads, boolean writes, Glob glob) {
 
@@ -17,7 +17,7 @@ record KeyPattern(String text, boolean reads, boolean writes, Glob glob) {
         this(text, reads, writes, new Glob(Words.bytes(text)));
     }
 
-    /** Reads a rule that starts with {@code ~} or {@code %}. */
+    /** Parses an ACL rule that starts with {@code ~} or {@code %}. */
     static KeyPattern parse(String rule) throws RuleException {
         int tilde = rule.indexOf('~');
         boolean reads = tilde == 0;
@@ -37,12 +37,12 @@ record KeyPattern(String text, boolean reads, boolean writes, Glob glob) {
         return new KeyPattern(rule.substring(tilde + 1), reads, writes);
     }
 
-    /** Spaces would end the rule where it is printed. */
+    /** Whether a rule contains whitespace or NUL, which would split the rule when it is printed. */
     static boolean hasSpaces(String rule) {
         return rule.chars().anyMatch(c -> c == ' ' || (c >= '\t' && c <= '\r') || c == 0);
     }
 
-    /** Both accesses together. */
+    /** Returns this pattern with the read and write permissions of both patterns. */
     KeyPattern and(KeyPattern other) {
         return new KeyPattern(text, reads || other.reads, writes || other.writes, glob);
     }

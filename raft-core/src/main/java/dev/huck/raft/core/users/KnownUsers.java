@@ -1,22 +1,22 @@
 package dev.huck.raft.core.users;
 
 /**
- * The users by which this node lets clients in. They never go back, unlike the machine's state while that is rebuilt. Machine
- * stage only, unless stated otherwise.
+ * The ACL users with which this node authenticates clients. This table never reverts to an older version, although the
+ * state machine does while it is rebuilt. Used only on the state machine thread, unless stated otherwise.
  */
 public final class KnownUsers {
     private volatile UserTable table = UserTable.EMPTY;
-    /** The last entry whose users these are. */
+    /** The index of the log entry as of which the user table is current. */
     private long asOf;
 
     private UserTable reported = UserTable.EMPTY;
 
-    /** Thread-safe. */
+    /** Returns the current user table. Thread-safe. */
     public UserTable get() {
         return table;
     }
 
-    /** The machine's state has reached an entry. Call before the entry's replies are sent. */
+    /** Publishes the users as of an applied entry. Call before the entry's replies are sent. */
     public void applied(long index, UserTable users) {
         if (index >= asOf) {
             asOf = index;
@@ -26,7 +26,7 @@ public final class KnownUsers {
         }
     }
 
-    /** Whether they have changed since the last call. */
+    /** Whether the users have changed since the last call. */
     public boolean takeChange() {
         boolean changed = !table.isSame(reported);
         reported = table;

@@ -5,7 +5,10 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Hashes of passwords: SHA-256 as in Redis, so that its rules can be taken over. Guess-proof passwords have to be long. */
+/**
+ * Hashes passwords with SHA-256, as Redis does, so that Redis's ACL rules can be imported. The hash is fast, so only
+ * long passwords resist guessing.
+ */
 public final class Passwords {
     private static final int DIGITS = 64;
 
@@ -24,7 +27,7 @@ public final class Passwords {
         return text.length() == DIGITS && text.chars().allMatch(c -> (c >= '0' && c <= '9') || (c >= 'a' && c <= 'f'));
     }
 
-    /** Whether a hash is one of these. Takes as long whichever digits differ. */
+    /** Whether a list contains a hash. The comparison takes constant time, whichever digits differ. */
     static boolean isOneOf(String hash, List<String> hashes) {
         boolean found = false;
         for (String each : hashes) {

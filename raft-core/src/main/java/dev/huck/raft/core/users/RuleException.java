@@ -1,6 +1,6 @@
 package dev.huck.raft.core.users;
 
-/** A rule can't be applied. The message says why, in Redis's words. */
+/** Thrown when an ACL rule can't be applied. The message gives the reason in Redis's words. */
 public final class RuleException extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -14,12 +14,12 @@ public final class RuleException extends Exception {
         super(message, null, false, false); // bad input needs no stack trace
     }
 
-    /** A rule of an argument of {@code ACL SETUSER} failed. */
+    /** Creates the error for an invalid argument of {@code ACL SETUSER}. */
     static RuleException in(String modifier, String reason) {
         return new RuleException("Error in ACL SETUSER modifier '" + withoutSecret(modifier) + "': " + reason);
     }
 
-    /** Redis repeats passwords in its errors. */
+    /** Redacts a password in a rule. Redis, in contrast, repeats passwords in its error messages. */
     private static String withoutSecret(String modifier) {
         return modifier.startsWith(">") || modifier.startsWith("<") ? modifier.charAt(0) + "(redacted)" : modifier;
     }

@@ -11,21 +11,21 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A set of commands, keys and channels that belong together: a command may run if one of a user's selectors allows all of it.
- * Immutable.
+ * An ACL selector: a set of commands, keys and channels that are allowed together. A command may run if one of the
+ * user's selectors allows the command and all of its keys and channels. Immutable.
  *
- * @param commands the commands
+ * @param commands the allowed commands
  * @param allKeys whether any key may be used
- * @param keys patterns of keys, unless all may be used
+ * @param keys the patterns of allowed keys; empty if all keys are allowed
  * @param allChannels whether any channel may be used
- * @param channels patterns of channels, unless all may be used
+ * @param channels the patterns of allowed channels; empty if all channels are allowed
  */
 record Selector(
         CommandRules commands, boolean allKeys, List<KeyPattern> keys, boolean allChannels, List<String> channels) {
     static final Selector NOTHING = new Selector(CommandRules.NONE, false, List.of(), false, List.of());
     static final Selector EVERYTHING = new Selector(CommandRules.ALL, true, List.of(), true, List.of());
 
-    /** What Redis says that a command does to its keys. */
+    /** The flags of Redis's key specifications that mean that a command modifies the key. */
     private static final Set<String> CHANGES = Set.of("insert", "update", "delete");
 
     Selector {
@@ -37,7 +37,7 @@ record Selector(
         return allKeys && allChannels && commands.isAll();
     }
 
-    /** Applies a rule. */
+    /** Returns this selector with one ACL rule applied. */
     Selector with(String rule, Vocabulary known) throws RuleException {
         switch (rule.toLowerCase(Locale.ROOT)) {
             case "allkeys", "~*", "%rw~*", "%wr~*" -> {
@@ -89,7 +89,10 @@ record Selector(
         return withKeys(all);
     }
 
-    /** Twice half of all is all, so that a user is the same after it was printed and read again. */
+    /**
+     * Read access plus write access to all keys is normalised to {@code allkeys}, so that a user is unchanged after
+     * being printed and parsed again.
+     */
     private Selector withKeys(List<KeyPattern> changed) {
         boolean all = changed.stream().anyMatch(key -> key.toString().equals("~*"));
         return new Selector(commands, all, all ? List.of() : changed, allChannels, channels);
@@ -110,10 +113,11 @@ record Selector(
     }
 
     /**
-     * Whether a command may run.
+     * Checks whether this selector allows a command.
      *
-     * @param spec its description; null if its machine has none. Nobody knows its keys then, so it needs all of them
-     * @return null if it may
+     * @param spec the command's specification; null if the state machine declares none. The command's keys are then
+     *     unknown, so it needs access to all keys
+     * @return the denial; null if the command is allowed
      */
     @Nullable
     Denial check(@Nullable CommandSpec spec, Command command) {
@@ -134,7 +138,8 @@ record Selector(
             if (access.contains("not_key")) {
                 int[] places = where.places(command);
                 if (access.contains("incomplete") && places.length > 0) {
-                    // It stands for keys that only the data tells, so it needs all of them.
+                    // This argument refers to keys that depend on the stored data, so the command needs access to all
+                    // keys.
                     return new Denial(Denial.Reason.KEY, Words.of(command.bytes(places[0])), places[0]);
                 }
                 continue;
@@ -184,7 +189,9 @@ record Selector(
         return null;
     }
 
-    /** Whether a channel may be used, or a pattern of channels, which has to be one of the user's own. */
+    /**
+     * Whether a channel is allowed. A subscription pattern is allowed only if it equals one of the selector's patterns.
+     */
     boolean allowsChannel(byte[] channel, boolean isPattern) {
         return allChannels
                 || (isPattern
@@ -192,21 +199,21 @@ record Selector(
                         : channels.stream().anyMatch(each -> new Glob(Words.bytes(each)).matches(channel)));
     }
 
-    /** The patterns of keys, as Redis shows them. */
+    /** Returns the key patterns in the format that Redis prints. */
     String keysText() {
         return allKeys
                 ? "~*"
                 : String.join(" ", keys.stream().map(KeyPattern::toString).toList());
     }
 
-    /** The patterns of channels. */
+    /** Returns the channel patterns in the format that Redis prints. */
     String channelsText() {
         return allChannels
                 ? "&*"
                 : String.join(" ", channels.stream().map(each -> "&" + each).toList());
     }
 
-    /** All of it, as rules that make the same selector from an empty one. */
+    /** Returns the ACL rules that recreate this selector from an empty selector. */
     @Override
     public String toString() {
         List<String> parts = new ArrayList<>();

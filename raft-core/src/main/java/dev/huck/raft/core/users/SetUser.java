@@ -4,17 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Applies the rules of {@code ACL SETUSER}. */
+/** Parses the rules of {@code ACL SETUSER} and applies them to a user. */
 public final class SetUser {
     private SetUser() {}
 
     /**
-     * Applies rules from left to right. If one of them fails, nothing has changed, as users are immutable.
+     * Applies rules from left to right. If a rule fails, the given user is unchanged, as users are immutable.
      *
-     * @param before the user so far
-     * @param rules as clients send them; a selector may be spread over several
-     * @param known the commands that may be named
-     * @return the user with these rules
+     * @param before the user before the change
+     * @param rules the rules as a client sent them; a selector may span several elements
+     * @param known the command names that rules may use
+     * @return the changed user
      * @throws RuleException if a rule can't be applied
      */
     public static User apply(User before, List<String> rules, Vocabulary known) throws RuleException {
@@ -30,11 +30,11 @@ public final class SetUser {
     }
 
     /**
-     * Checks rules as far as that is possible without the user, which earlier commands may still change.
+     * Validates rules as far as possible without knowing the user, whom earlier commands may still change.
      *
-     * @param rules as clients send them
-     * @param known the commands that may be named
-     * @throws RuleException if a rule can't be applied to any user
+     * @param rules the rules as a client sent them
+     * @param known the command names that rules may use
+     * @throws RuleException if a rule is invalid for every user
      */
     public static void check(List<String> rules, Vocabulary known) throws RuleException {
         for (String rule : joined(rules)) {
@@ -45,7 +45,10 @@ public final class SetUser {
         }
     }
 
-    /** Replaces passwords by their hashes, which is all that may leave the node that was told them. */
+    /**
+     * Replaces the passwords in rules by their hashes, because a plain password must not leave the node that received
+     * it.
+     */
     public static List<String> withoutPasswords(List<String> rules) {
         List<String> hashed = new ArrayList<>();
         boolean inSelector = false;
@@ -62,7 +65,7 @@ public final class SetUser {
         return (rule.startsWith(">") ? "#" : "!") + Passwords.hash(Words.bytes(rule.substring(1)));
     }
 
-    /** Puts each selector into one rule. */
+    /** Joins the parts of each parenthesised selector into one rule. */
     private static List<String> joined(List<String> rules) throws RuleException {
         List<String> joined = new ArrayList<>();
         StringBuilder open = null;
@@ -175,7 +178,8 @@ public final class SetUser {
         Selector selector = Selector.NOTHING;
         for (String part : rule.substring(1, rule.length() - 1).split(" ")) {
             if (part.endsWith(")")) {
-                // Redis takes it, and then can't read its own file: there, it ends the selector.
+                // Redis accepts such a pattern and then can't read its own ACL file, where the parenthesis ends the
+                // selector.
                 throw new RuleException("A pattern in a selector can't end with a parenthesis");
             }
             if (!part.isEmpty()) {

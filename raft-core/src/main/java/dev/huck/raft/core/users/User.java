@@ -7,14 +7,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a user. Immutable; {@link SetUser} makes changed ones.
+ * An ACL user's flags, passwords and permissions. Immutable; {@link SetUser} creates changed copies.
  *
- * @param isOn whether it may log in
- * @param noPassword whether any password will do
- * @param sanitize Redis's flag of that kind, if it was set; without effect here
+ * @param isOn whether the user may log in
+ * @param noPassword whether any password is accepted
+ * @param sanitize Redis's flag {@code sanitize-payload} or {@code skip-sanitize-payload}, or empty; it has no effect in
+ *     Huck
  * @param passwords SHA-256 hashes in hexadecimal
- * @param root its first selector
- * @param selectors the others
+ * @param root the user's root selector
+ * @param selectors the user's additional selectors
  */
 public record User(
         boolean isOn,
@@ -23,13 +24,13 @@ public record User(
         List<String> passwords,
         Selector root,
         List<Selector> selectors) {
-    /** The user whom everybody is before logging in. */
+    /** The name of the user that a connection has before it logs in. */
     public static final String DEFAULT = "default";
 
-    /** A new one. */
+    /** A newly created user: disabled, without passwords and without permissions. */
     public static final User NEW = new User(false, false, "", List.of(), Selector.NOTHING, List.of());
 
-    /** One that may do everything, without a password. */
+    /** A user with all permissions who needs no password. */
     static final User OPEN = new User(true, true, "", List.of(), Selector.EVERYTHING, List.of());
 
     public User {
@@ -37,26 +38,29 @@ public record User(
         selectors = List.copyOf(selectors);
     }
 
-    /** One that may do everything, with this password only. */
+    /** Returns a user with all permissions and the given password hash. */
     static User allowedAll(String hash) {
         return new User(true, false, "", List.of(hash), Selector.EVERYTHING, List.of());
     }
 
-    /** Whether a name can't be a user's, as it would end a line or a word where users are printed. */
+    /**
+     * Whether a user name is invalid because it contains whitespace or NUL, which would split it when users are
+     * printed.
+     */
     public static boolean isInvalid(String name) {
         return KeyPattern.hasSpaces(name);
     }
 
-    /** Whether it may do everything, whatever commands there will be. */
+    /** Whether the user has all permissions, including those for commands added in the future. */
     boolean mayAll() {
         return root.isAll();
     }
 
     /**
-     * Whether it may run a command.
+     * Checks whether the user may run a command.
      *
-     * @param spec the command's description; null if its machine has none
-     * @return null if it may; else what the selector lacks that allows most
+     * @param spec the command's specification; null if the state machine declares none
+     * @return null if the command is allowed; otherwise the denial of the selector that passed the most checks
      */
     public @Nullable Denial check(@Nullable CommandSpec spec, Command command) {
         Denial farthest = root.check(spec, command);
@@ -69,13 +73,13 @@ public record User(
         return farthest;
     }
 
-    /** Whether it may listen to a channel, or to a pattern of channels. */
+    /** Whether the user may subscribe to a channel or to a channel pattern. */
     boolean mayHear(byte[] channel, boolean isPattern) {
         return root.allowsChannel(channel, isPattern)
                 || selectors.stream().anyMatch(selector -> selector.allowsChannel(channel, isPattern));
     }
 
-    /** Its flags, as in {@code ACL GETUSER}. */
+    /** Returns the user's flags, as {@code ACL GETUSER} shows them. */
     public List<String> flags() {
         List<String> flags = new ArrayList<>();
         flags.add(isOn ? "on" : "off");
@@ -88,7 +92,9 @@ public record User(
         return flags;
     }
 
-    /** What {@code ACL GETUSER} shows of each selector, the first being the user's own: commands, keys, channels. */
+    /**
+     * Returns the commands, keys and channels of each selector, root selector first, as {@code ACL GETUSER} shows them.
+     */
     public List<List<String>> rights() {
         List<List<String>> rights = new ArrayList<>();
         rights.add(rights(root));
@@ -100,7 +106,7 @@ public record User(
         return List.of(selector.commands().toString(), selector.keysText(), selector.channelsText());
     }
 
-    /** Its rules: they make the same user from a {@linkplain #NEW new} one, in Redis as well. */
+    /** Returns the ACL rules that recreate this user from a {@linkplain #NEW new} user, in Huck and in Redis. */
     public List<String> rules() {
         List<String> rules = new ArrayList<>(flags());
         passwords.forEach(hash -> rules.add("#" + hash));

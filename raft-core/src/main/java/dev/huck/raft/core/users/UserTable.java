@@ -12,24 +12,24 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The users of a cluster, by name. Part of the replicated state: only entries change it, so it is the same on every node, and
- * snapshots include it. Immutable, as connections on other threads look at it.
+ * The ACL users of a cluster, by name. The table is part of the replicated state: only log entries change it, so it is
+ * the same on every node, and snapshots include it. Immutable, because connections read it on other threads.
  *
- * @param users in the order of their names; {@code default} only once somebody has changed it
+ * @param users the users sorted by name; includes {@code default} only after that user has been changed
  */
 public record UserTable(SortedMap<String, User> users) {
-    /** In a snapshot, stands before the table. Other parts begin with other bytes. */
+    /** The tag byte that precedes the user table in a snapshot. Other sections of a snapshot have other tags. */
     public static final byte FORMAT = 3;
 
-    /** Without users. */
+    /** The table without any users. */
     public static final UserTable EMPTY = new UserTable(Collections.emptySortedMap());
 
     public UserTable {
         users = Collections.unmodifiableSortedMap(new TreeMap<>(users));
     }
 
-    /** Whether nothing has changed since another table. Each change makes a new one. */
-    @SuppressWarnings("ReferenceEquality") // asked for each command, and may answer false for equal ones
+    /** Whether this is the same instance as another table. Each change creates a new instance. */
+    @SuppressWarnings("ReferenceEquality") // called for each command; returning false for equal tables is harmless
     public boolean isSame(UserTable other) {
         return this == other;
     }
@@ -41,9 +41,9 @@ public record UserTable(SortedMap<String, User> users) {
     /**
      * Creates or changes a user.
      *
-     * @param name the user
-     * @param base rules for a user that does not exist yet; for a new one, none
-     * @param rules the change
+     * @param name the user's name
+     * @param base the initial rules if the user is not in the table yet; empty for a new user
+     * @param rules the rules to apply
      * @throws RuleException if a rule can't be applied
      */
     public UserTable set(String name, List<String> base, List<String> rules) throws RuleException {
@@ -64,10 +64,10 @@ public record UserTable(SortedMap<String, User> users) {
     }
 
     /**
-     * Makes a table of lines.
+     * Parses a user table from lines of text.
      *
-     * @param lines a name and its rules each, apart by spaces
-     * @throws RuleException if one can't be read
+     * @param lines one line for each user: the name and the rules, separated by spaces
+     * @throws RuleException if a line has an invalid rule
      */
     public static UserTable of(List<String> lines) throws RuleException {
         TreeMap<String, User> users = new TreeMap<>();
@@ -78,7 +78,7 @@ public record UserTable(SortedMap<String, User> users) {
         return new UserTable(users);
     }
 
-    /** Returns what {@link #of(List)} reads. */
+    /** Returns the table as lines of text that {@link #of(List)} parses. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
         users.forEach((name, user) -> lines.add(name + " " + user));
@@ -86,10 +86,11 @@ public record UserTable(SortedMap<String, User> users) {
     }
 
     /**
-     * Writes the table, or nothing if it is empty, so that builds that know of no users can read the snapshot.
+     * Writes the table to a snapshot. An empty table writes nothing, so that builds without ACL support can read the
+     * snapshot.
      *
-     * @param out where to
-     * @throws IOException if that fails
+     * @param out the snapshot's output
+     * @throws IOException if writing fails
      */
     public void writeTo(DataOutput out) throws IOException {
         if (users.isEmpty()) {
@@ -105,9 +106,9 @@ public record UserTable(SortedMap<String, User> users) {
     }
 
     /**
-     * Reads what {@link #writeTo} wrote, after its format.
+     * Reads a table that {@link #writeTo} wrote; the caller has already read the tag byte.
      *
-     * @param in is positioned after it afterwards
+     * @param in the snapshot's input, which is left positioned after the table
      * @throws IOException if the data is invalid
      */
     public static UserTable read(DataInput in) throws IOException {

@@ -5,7 +5,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Redis's file of users: a line {@code user NAME rule…} for each, as {@code ACL LIST} prints them. */
+/**
+ * Reads and writes Redis's ACL file format: one line {@code user NAME rule…} for each user, as {@code ACL LIST} prints
+ * them.
+ */
 public final class UsersFile {
     private final String name;
     private final Vocabulary known;
@@ -19,12 +22,12 @@ public final class UsersFile {
     }
 
     /**
-     * Reads such a file.
+     * Parses an ACL file.
      *
-     * @param name for errors
-     * @param text its contents
-     * @param known the commands that may be named
-     * @throws RuleException names everything that is wrong
+     * @param name the file's name, for error messages
+     * @param text the file's contents
+     * @param known the command names that rules may use
+     * @throws RuleException if the file has errors; the message lists all of them
      */
     public static UserTable read(String name, String text, Vocabulary known) throws RuleException {
         UsersFile file = new UsersFile(name, known);
@@ -39,7 +42,7 @@ public final class UsersFile {
         return UserTable.of(file.lines);
     }
 
-    /** Writes such a file. */
+    /** Returns the contents of an ACL file with the given users. */
     public static String write(UserTable table) {
         StringBuilder text = new StringBuilder();
         table.lines().forEach(line -> text.append("user ").append(line).append('\n'));

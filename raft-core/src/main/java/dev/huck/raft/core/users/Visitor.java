@@ -7,7 +7,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user of a connection, and what it may do. Connection's thread, unless stated otherwise.
+ * The ACL user of one connection, and the checks of that user's permissions. Used only on the connection's thread,
+ * unless stated otherwise.
  */
 public final class Visitor {
     private static final String NOT_IN = "NOAUTH Authentication required.";
@@ -20,26 +21,26 @@ public final class Visitor {
     private final Supplier<String> description;
     private final String host;
 
-    /** Thread-safe. */
+    /** The name of the connection's user. May be read on any thread. */
     private volatile String name = User.DEFAULT;
-    /** Thread-safe: whether it came in by the node's own password. */
+    /** Whether the client logged in with the node's startup password. May be read on any thread. */
     private volatile boolean isOwner;
 
     private boolean hasLoggedIn;
     private long delay;
 
-    // The user, as it was in this table.
+    // The user table from which the cached user and its permissions were taken.
     private UserTable seen;
     private @Nullable User user;
     private boolean mayAll;
-    /** Whether it needs no password, as {@code default} at first. */
+    /** Whether the connection's user is {@code default} and needs no password, as is the case initially. */
     private boolean isOpen;
 
     /**
-     * Somebody has connected.
+     * Creates the principal of a new connection, which starts as the user {@code default}.
      *
-     * @param remote host:port
-     * @param description what else is known of it; for {@code ACL LOG}
+     * @param remote the client's host:port
+     * @param description supplies the description of the client for {@code ACL LOG}
      */
     public Visitor(Door door, String remote, Supplier<String> description) {
         this.door = door;
@@ -51,12 +52,15 @@ public final class Visitor {
         stayIn();
     }
 
-    /** A client that is in without a password stays in when one is set, as in Redis; but not if this node was just behind. */
+    /**
+     * A client that needed no password stays authenticated when a password is set later, as in Redis; but not if this
+     * node was still replaying its log and had not seen the password yet.
+     */
     private void stayIn() {
         hasLoggedIn = isOpen && door.isSettled();
     }
 
-    /** The same user with the same rights, for another thread that acts for this connection. */
+    /** Returns a copy with the same user and permissions, for another thread that acts for this connection. */
     public Visitor copy() {
         Visitor copy = new Visitor(door, remote, description);
         copy.become(name, isOwner, hasLoggedIn);
@@ -77,30 +81,30 @@ public final class Visitor {
         }
     }
 
-    /** Its user's name. Thread-safe. */
+    /** Returns the name of the connection's user. Thread-safe. */
     public String name() {
         return name;
     }
 
-    /** Whether it may send commands at all. */
+    /** Whether the client is authenticated and may send commands. */
     public boolean isIn() {
         update();
         return isOpen || isOwner || (hasLoggedIn && user != null);
     }
 
-    /** Whether it may do everything, so that nothing has to be checked. */
+    /** Whether the client has all permissions, so that its commands need no ACL check. */
     public boolean mayAll() {
         update();
         return mayAll && (isOpen || isOwner || hasLoggedIn);
     }
 
     /**
-     * Logs in.
+     * Authenticates the connection as a user.
      *
-     * @param as the user; null if only a password was given
-     * @param password the password
-     * @param by the command, for the log
-     * @return null if it is in; else the error. Either has to wait for {@link #takeDelay}
+     * @param as the user's name; null if only a password was given
+     * @param password the password as the client sent it
+     * @param by the name of the command that attempts the login, for {@code ACL LOG}
+     * @return null on success; otherwise the error. In both cases the reply must be delayed by {@link #takeDelay}
      */
     public @Nullable String login(@Nullable String as, byte[] password, String by) {
         String wanted = as == null ? User.DEFAULT : as;
@@ -124,14 +128,14 @@ public final class Visitor {
         return null;
     }
 
-    /** How long the answer to the last login has to wait, in nanoseconds. */
+    /** Returns and clears the nanoseconds by which the reply to the last login must be delayed. */
     public long takeDelay() {
         long taken = delay;
         delay = 0;
         return taken;
     }
 
-    /** Back to {@code default}. */
+    /** Resets the connection's user to {@code default}. */
     public void logout() {
         become(User.DEFAULT, false, false);
         stayIn();
@@ -146,11 +150,11 @@ public final class Visitor {
     }
 
     /**
-     * Why it may not run a command. What is refused is noted in {@code ACL LOG}.
+     * Checks whether the client may run a command, and records a denial in {@code ACL LOG}.
      *
-     * @param spec the command's description; null if its machine has none
-     * @param isCarried whether it belongs to a transaction; asked only if it is refused
-     * @return the error; null if it may
+     * @param spec the command's specification; null if the state machine declares none
+     * @param isCarried tells whether the command is part of a transaction; called only on a denial
+     * @return the error; null if the command is allowed
      */
     public @Nullable String refusal(@Nullable CommandSpec spec, Command command, BooleanSupplier isCarried) {
         if (spec != null && spec.flags().contains("no_auth")) {
@@ -172,12 +176,12 @@ public final class Visitor {
         return mayAll || present == null ? null : present.check(spec, command);
     }
 
-    /** Whether its user has been deleted. Thread-safe. */
+    /** Whether the connection's user has been deleted. Thread-safe. */
     public boolean isExpelled() {
         return !isOwner && door.user(name) == null;
     }
 
-    /** Whether it may go on listening to a channel, or to a pattern. Thread-safe. */
+    /** Whether the client may stay subscribed to a channel or a channel pattern. Thread-safe. */
     public boolean mayHear(byte[] channel, boolean isPattern) {
         User present = door.user(name);
         return isOwner || (present != null && present.mayHear(channel, isPattern));

@@ -6,11 +6,11 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * The names that rules for commands may use, where somebody sets them. Rules that come from the log or a snapshot are not
- * checked again: nodes of different versions know different commands, and must still agree on who the users are.
+ * The command names that an ACL rule may use when a client or a file sets it. Rules from the log or a snapshot are not
+ * validated again: nodes of different versions know different commands, and must still agree on the user table.
  */
 public final class Vocabulary {
-    /** Takes any name. */
+    /** Accepts any command name. */
     public static final Vocabulary ANY = new Vocabulary(Set.of(), Set.of(), true);
 
     private final Set<String> commands;
@@ -24,10 +24,10 @@ public final class Vocabulary {
     }
 
     /**
-     * The names of commands that a node has.
+     * Collects the names of a node's commands.
      *
      * @param specs the commands and subcommands
-     * @param isOpen whether there may be others, as a machine declares none of its own
+     * @param isOpen whether unknown names are accepted too, because the state machine does not declare its commands
      */
     public static Vocabulary of(Collection<CommandSpec> specs, boolean isOpen) {
         Set<String> commands = new HashSet<>();
@@ -43,11 +43,12 @@ public final class Vocabulary {
     }
 
     /**
-     * Checks whether a rule makes sense.
+     * Checks that a rule names a known command or category.
      *
-     * @param name lower case: a command, a subcommand, a command and its first argument, or a category after {@code @}
-     * @param allows whether the rule allows it
-     * @throws RuleException if not
+     * @param name in lower case: a command, a subcommand, a command with its first argument, or a category after
+     *     {@code @}
+     * @param allows whether the rule allows the name rather than denying it
+     * @throws RuleException if the name is unknown or not supported in such a rule
      */
     void check(String name, boolean allows) throws RuleException {
         int bar = name.lastIndexOf('|');

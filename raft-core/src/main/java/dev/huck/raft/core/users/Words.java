@@ -3,28 +3,31 @@ package dev.huck.raft.core.users;
 import dev.huck.raft.api.internal.Texts;
 import java.nio.charset.StandardCharsets;
 
-/** Converts between what clients send and the texts of this package, which have one character a byte. */
+/**
+ * Converts between the bytes that clients send and the strings of the ACL classes, which hold one character for each
+ * byte (ISO 8859-1).
+ */
 public final class Words {
     private static final int LONGEST_SHOWN = 64;
 
     private Words() {}
 
-    /** The text of these bytes. */
+    /** Returns a string with one character for each byte. */
     public static String of(byte[] bytes) {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
-    /** The text of an ordinary string, such as one in a setting. */
+    /** Returns a string with one character for each UTF-8 byte of a Unicode string, such as an option's value. */
     public static String of(String unicode) {
         return of(unicode.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The bytes of a text. */
+    /** Returns the bytes of a string that holds one character for each byte. */
     public static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** A text as it may stand in a log: short, and without control characters. */
+    /** Returns a string that is safe to log: shortened, and with only printable ASCII characters. */
     static String printable(String text) {
         return Texts.shortened(text, LONGEST_SHOWN).replaceAll("[^ -~]", "?");
     }

@@ -1,5 +1,6 @@
 /**
- * Users as in Redis: their rules, who a connection is, and what it may do. Knows nothing of the log, of sockets or of threads.
- * Texts that clients give (names, patterns) are held one character a byte, so that any bytes come back as they were.
+ * Redis-style access control (ACL): users and their rules, authentication of connections, and permission checks. The
+ * package knows nothing of the log, sockets or threads. Names and patterns from clients are held with one character for
+ * each byte, so that arbitrary bytes are preserved.
  */
 package dev.huck.raft.core.users;

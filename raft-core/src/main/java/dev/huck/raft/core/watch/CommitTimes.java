@@ -2,9 +2,12 @@ package dev.huck.raft.core.watch;
 
 import dev.huck.raft.core.host.Histogram;
 
-/** Counts how long entries take from the leader's log until a majority has them. Loop stage only. */
+/**
+ * Measures the time from the leader's append of an entry until a majority has stored it. Used only on the event-loop
+ * thread.
+ */
 final class CommitTimes {
-    /** More than are ever under way unless there is no majority; then the last ones are not counted. */
+    /** More batches than are ever in flight while a majority responds; further batches are not measured. */
     private static final int MOST = 256;
 
     private final Histogram histogram;
@@ -18,7 +21,7 @@ final class CommitTimes {
         this.histogram = histogram;
     }
 
-    /** A turn has ended: the entries that it has added count together. */
+    /** Called at the end of an event-loop iteration. The entries appended in one iteration count as one measurement. */
     void turned(boolean leads, long lastIndex, long commitIndex, long now) {
         if (!leads) {
             count = 0;

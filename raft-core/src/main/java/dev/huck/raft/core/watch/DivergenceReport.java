@@ -11,7 +11,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports machines whose states have diverged. Loop stage only, unless stated otherwise. */
+/**
+ * Logs and reports that the state machines of members have diverged. Used only on the event-loop thread, unless stated
+ * otherwise.
+ */
 public final class DivergenceReport {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
@@ -24,7 +27,10 @@ public final class DivergenceReport {
         this.peers = peers;
     }
 
-    /** The first entry at which this node's machine was found to differ from all others; 0 for none. Thread-safe. */
+    /**
+     * Returns the first log index at which this node's state machine was found to differ from all others; 0 for none.
+     * Thread-safe.
+     */
     public long own() {
         return own;
     }
@@ -56,7 +62,7 @@ public final class DivergenceReport {
         }
     }
 
-    /** Returns the same for listeners. */
+    /** Converts a detected divergence into an event for the node's listener. */
     NodeEvent event(Divergence finding) {
         return new NodeEvent.Diverged(
                 finding.index(),

@@ -19,15 +19,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes events to the listener, on its own stage, which only exists if there is a listener. Thread-safe; never blocks.
+ * Delivers node events to the listener on a dedicated thread, which exists only if there is a listener. Thread-safe;
+ * never blocks.
  */
 final class Events {
-    /** As documented in {@link NodeListener}. */
+    /** The maximum number of undelivered events, as documented in {@link NodeListener}. */
     static final int MOST_WAITING = 1_024;
 
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
-    /** As documented in {@link dev.huck.raft.api.Node#pastEvents}. */
+    /** The number of events kept in the history, as documented in {@link dev.huck.raft.api.Node#pastEvents}. */
     private static final int MOST_KEPT = 200;
 
     private final Metrics metrics;
@@ -35,17 +36,15 @@ final class Events {
     private final @Nullable NodeListener listener;
     private final @Nullable Stage stage;
     private final AtomicInteger waiting = new AtomicInteger();
-    /** The newest, oldest first. Guarded by itself, as is their number. */
+    /** The most recent events, oldest first. This deque's lock guards both the deque and the event count. */
     private final Deque<PastEvent> past = new ArrayDeque<>();
 
     private long count;
 
     /**
-     * Creates the object.
-     *
-     * @param stages creates the listener's stage, if there is a listener
+     * @param stages creates the listener's thread, if there is a listener
      * @param wallNanos the time of day
-     * @param listener null for none
+     * @param listener the listener; null for none
      * @param metrics counts dropped events
      */
     Events(Function<String, Stage> stages, LongSupplier wallNanos, @Nullable NodeListener listener, Metrics metrics) {
@@ -86,7 +85,7 @@ final class Events {
         }
     }
 
-    /** The newest events, oldest first. */
+    /** Returns the most recent events, oldest first. */
     List<PastEvent> past() {
         synchronized (past) {
             return List.copyOf(past);
@@ -94,9 +93,9 @@ final class Events {
     }
 
     /**
-     * Reports that the node has ended, after all earlier events; nothing is reported afterwards.
+     * Notifies the listener that the node has stopped, after all earlier events; no event is delivered afterwards.
      *
-     * @param cause null if it was closed
+     * @param cause the error that stopped the node; null after a normal close
      */
     void end(@Nullable HuckException cause) {
         if (stage == null || listener == null) {

@@ -7,8 +7,8 @@ import dev.huck.raft.core.consensus.Raft;
 import java.util.List;
 
 /**
- * Checks the core's invariants after every turn of the loop. A violation is thrown, and nothing of that turn is carried
- * out.
+ * Checks the consensus core's invariants after every event-loop iteration. A violation throws, and none of that
+ * iteration's effects is executed.
  */
 public final class InvariantWatch {
     private final OwnInvariants invariants = new OwnInvariants();

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Counts and reports what passes through the loop, without changing it. Loop stage only, unless stated otherwise. */
+/**
+ * Derives metrics and node events from the events and effects that pass through the event loop, without changing them.
+ * Used only on the event-loop thread, unless stated otherwise.
+ */
 public final class Observer {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
@@ -39,7 +42,10 @@ public final class Observer {
     private final CommitTimes commits;
     private final RoundTrips roundTrips;
     private long lastLeader;
-    /** Below 0 before the first turn: what was committed earlier does not count. */
+    /**
+     * The commit index at the last iteration; negative before the first iteration, so that entries committed before the
+     * start are not counted.
+     */
     private long committed = -1;
 
     /** When this node last heard from its current leader; null for never. */
@@ -58,12 +64,12 @@ public final class Observer {
         this.roundTrips = new RoundTrips(environment, metrics);
     }
 
-    /** The newest events, oldest first. Thread-safe. */
+    /** Returns the most recent node events, oldest first. Thread-safe. */
     public List<PastEvent> past() {
         return events.past();
     }
 
-    /** Reports about diverged machines. Thread-safe. */
+    /** Returns the reporter of state machine divergence. Thread-safe. */
     public DivergenceReport divergence() {
         return divergence;
     }
@@ -76,9 +82,9 @@ public final class Observer {
     }
 
     /**
-     * The core has processed an event.
+     * Called after the consensus core has processed an event.
      *
-     * @param leader the leader that it now knows; 0 for none
+     * @param leader the store id of the leader that the core knows after the event; 0 for none
      */
     public void took(Event event, long leader) {
         if (event instanceof Event.Received received) {
@@ -121,7 +127,7 @@ public final class Observer {
         return store == 0 ? null : peers.addressOf(store);
     }
 
-    /** An effect is about to be carried out. */
+    /** Called before an effect of the consensus core is executed. */
     public void carriesOut(Effect effect, View view, long applied) {
         if (effect instanceof Effect.Send send) {
             if (send.message() instanceof Message.Append append
@@ -164,7 +170,7 @@ public final class Observer {
         }
     }
 
-    /** A turn of the loop has ended. */
+    /** Called at the end of each event-loop iteration. */
     public void turned(Raft raft) {
         boolean leads = raft.role() == Role.LEADER;
         long now = environment.nanoTime();
@@ -176,39 +182,39 @@ public final class Observer {
         }
     }
 
-    /** Machines have diverged. */
+    /** Logs, counts and publishes a divergence between the members' state machines. */
     public void diverged(Divergence finding, Raft raft) {
         divergence.found(finding, raft.configuration());
         metrics.add("divergences", 1);
         events.tell(divergence.event(finding));
     }
 
-    /** Thread-safe. */
+    /** Counts and publishes a failure of the state machine at a log index. Thread-safe. */
     public void machineFailed(long index) {
         metrics.add("machine_failures", 1);
         events.tell(new NodeEvent.MachineFailed(index));
     }
 
-    /** Thread-safe. */
+    /** Publishes that the state machine was rebuilt. Thread-safe. */
     public void machineRebuilt(long index) {
         events.tell(new NodeEvent.MachineRebuilt(index));
     }
 
-    /** Reports an event that was detected elsewhere. Thread-safe. */
+    /** Publishes a node event that was detected outside the event loop. Thread-safe. */
     public void tell(NodeEvent event) {
         events.tell(event);
     }
 
-    /** Thread-safe. */
+    /** Counts and publishes a completed snapshot. Thread-safe. */
     public void snapshotTaken(long index) {
         metrics.add("snapshots_taken", 1);
         events.tell(new NodeEvent.SnapshotTaken(index));
     }
 
     /**
-     * The node has ended; nothing may be reported afterwards. Thread-safe.
+     * Publishes that the node has stopped; no event may be published afterwards. Thread-safe.
      *
-     * @param cause null if it was closed
+     * @param cause the error that stopped the node; null after a normal close
      */
     public void ended(@Nullable HuckException cause) {
         events.end(cause);

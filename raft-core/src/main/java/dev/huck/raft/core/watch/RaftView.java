@@ -8,9 +8,9 @@ import dev.huck.raft.core.cluster.Loss;
 import dev.huck.raft.core.consensus.Raft;
 
 /**
- * The core as seen by invariant checks.
+ * Exposes the consensus core's state to the invariant checks.
  *
- * @param raft the core
+ * @param raft the consensus core
  */
 public record RaftView(Raft raft) implements CoreView {
     @Override

@@ -10,13 +10,16 @@ import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
 /**
- * Writes what happens to a node into recordings of Java's Flight Recorder, beside the garbage collections and the pauses that
- * may have caused it.
+ * Writes node events into Java Flight Recorder recordings, where they appear beside the garbage collections and pauses
+ * that may have caused them.
  */
 final class Recordings {
     private Recordings() {}
 
-    /** Thread-safe. Without any recording it must not create an event: the first one takes Java 300 ms to prepare. */
+    /**
+     * Records a node event. Without an active Flight Recorder no JFR event may be created, because the first one takes
+     * the JVM 300 ms to prepare. Thread-safe.
+     */
     static void record(NodeEvent event) {
         if (!FlightRecorder.isInitialized()) {
             return;
@@ -46,7 +49,7 @@ final class Recordings {
         }
     }
 
-    /** An election, or a new leader. */
+    /** The Flight Recorder event for a change of this node's role or of the leader. */
     @Name("huck.RoleChange")
     @Label("Role or leader changed")
     @Category("Huck")

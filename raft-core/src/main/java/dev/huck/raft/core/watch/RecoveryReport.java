@@ -13,10 +13,10 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports what a recovering node waits for and what operators can do, at most once a minute. */
+/** Logs, at most once a minute, which nodes a recovering node waits for and what the operator can do. */
 public final class RecoveryReport {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
-    /** Elections that take no longer need not be reported. */
+    /** A recovery that ends within this time, as after a normal election, needs no warning. */
     private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);

@@ -23,7 +23,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** The node's status and metrics, taken from one {@link View}. */
+/** Builds the node's status, statistics and metrics from one {@link View}. */
 public final class Reports {
     private Reports() {}
 
@@ -60,9 +60,9 @@ public final class Reports {
     }
 
     /**
-     * The statistics that every engine has, by Finn's names, which are hashicorp's.
+     * Returns the statistics that every engine has, under the names used by Finn and HashiCorp's Raft library.
      *
-     * @param own what only this engine has
+     * @param own the statistics specific to the engine
      */
     public static Map<String, String> stats(NodeStatus status, Host host, Map<String, String> own) {
         Map<String, String> stats = new TreeMap<>(own);
@@ -97,7 +97,7 @@ public final class Reports {
         return nanos < 0 ? "never" : TimeUnit.NANOSECONDS.toMillis(nanos) + "ms";
     }
 
-    /** Returns all counters, and the levels that every engine has. */
+    /** Returns all counters, and the gauges that every engine has. */
     public static Map<String, Long> metrics(NodeStatus status, Host host) {
         Map<String, Long> all = host.metrics().all();
         all.put("term", status.term());
@@ -114,7 +114,7 @@ public final class Reports {
         return all;
     }
 
-    /** How full the queues are that only Huck's own engine has. */
+    /** Returns the sizes and limits of the queues that only Huck's own engine has. */
     public static Map<String, Long> ownMetrics(View view, Limits limits, Arrivals arrivals) {
         return new TreeMap<>(Map.of(
                 "apply_bytes", view.applyBytes(),
@@ -124,8 +124,8 @@ public final class Reports {
     }
 
     /**
-     * What a node tells other members of itself. Durations are sums since its start, with how many there were, so that a node
-     * that asks twice knows the mean of the time between.
+     * Returns the metrics that a node reports to other members. Each duration is a total since the node's start, with a
+     * count, so that two reports give the mean over the interval between them.
      */
     public static Map<String, Long> figures(Raft raft, long applied, Metrics metrics) {
         Map<String, Long> figures = new TreeMap<>();

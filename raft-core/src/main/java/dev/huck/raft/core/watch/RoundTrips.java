@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Counts how long heartbeats take to a member and back: one at a time for each. They are answered at once, while entries
- * have to be synced first. Loop stage only.
+ * Measures the round-trip time of heartbeats, with one measurement in flight for each member. Heartbeats are used
+ * because they are answered at once, while entries must be synced first. Used only on the event-loop thread.
  */
 final class RoundTrips {
     private final Environment environment;
@@ -32,13 +32,13 @@ final class RoundTrips {
         Trip trip = open.get(reply.from());
         if (trip != null && reply.round() >= trip.round) {
             open.remove(reply.from());
-            if (reply.round() == trip.round) { // else the heartbeat was lost
+            if (reply.round() == trip.round) { // A reply to a later round means that the measured heartbeat was lost.
                 metrics.roundTrips(reply.from()).add(now - trip.sentAt);
             }
         }
     }
 
-    /** A new leader counts its rounds anew. */
+    /** Discards the pending measurements, because a new leader restarts its round numbers. */
     void reset() {
         open.clear();
     }

@@ -11,14 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What other threads see of the core: a consistent view, published at the end of each turn of the loop.
+ * An immutable, consistent copy of the consensus core's status for other threads, published at the end of each
+ * event-loop iteration.
  *
  * @param loss why the node is recovering, if it is
- * @param repairing whether its log is missing entries that it once had
+ * @param repairing whether the node's log is missing entries that it once had
  * @param removed whether it is known for certain that this node was a member and was removed
- * @param applied how far members' machines have applied the log, as far as known; only on the leader
+ * @param applied each member's last known applied index; known only on the leader
  * @param silent store ids of members that the leader does not hear from; empty on other nodes
- * @param applyBytes handed to the machine and not yet applied
+ * @param applyBytes the bytes of entries passed to the state machine and not yet applied
  */
 public record View(
         Role role,
@@ -58,8 +59,8 @@ public record View(
     /**
      * A member's last applied index.
      *
-     * @param member store id
-     * @param index the last entry that it has applied
+     * @param member the member's store id
+     * @param index the last entry that the member has applied
      */
     record Applied(long member, long index) {}
 

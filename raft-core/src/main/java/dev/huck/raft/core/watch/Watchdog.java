@@ -11,14 +11,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects what makes no progress for longer than the maximum election timeout: the disk, the machine or, on a leader, a
- * peer. Reports it once, and again when it recovers; for each peer at most once a minute. Also warns once a minute
- * while damaged entries are missing that no node has sent. Loop stage only.
+ * Detects components that make no progress for longer than the maximum election timeout: the disk, the state machine
+ * or, on a leader, a peer. Reports each stall once, and again when it ends; log lines for a peer are limited to one
+ * stall a minute. Also warns once a minute while damaged entries are missing that no node has sent. Used only on the
+ * event-loop thread.
  */
 final class Watchdog {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     private static final long AGAIN_NANOS = TimeUnit.MINUTES.toNanos(1);
-    /** Time for the other nodes to start. */
+    /** The delay before the first warning about missing entries, which gives the other nodes time to start. */
     private static final long FIRST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Events events;
@@ -29,7 +30,7 @@ final class Watchdog {
     private boolean lacks;
     private long lacksSayAt;
 
-    /** A part of this node. */
+    /** The stall state of one component of this node: the disk or the state machine. */
     private final class Stall {
         private final String part;
         private boolean stalled;
@@ -55,7 +56,7 @@ final class Watchdog {
         }
     }
 
-    /** A member, as the leader hears it. */
+    /** The leader's record of when it last heard from a member. */
     private static final class Peer {
         long heardAt;
         boolean silent;
@@ -67,7 +68,7 @@ final class Watchdog {
         this.events = events;
     }
 
-    /** A peer has sent a message. */
+    /** Records that a peer has sent a message. */
     void heard(long store, long now) {
         Peer peer = peers.get(store);
         if (peer != null) {
@@ -75,7 +76,7 @@ final class Watchdog {
         }
     }
 
-    /** Checks everything; called at the end of each turn. */
+    /** Checks the disk, the state machine, the log and the peers; called at the end of each event-loop iteration. */
     void look(Raft raft, boolean leads, long now) {
         Configuration configuration = raft.configuration();
         long limit = configuration.settings().electionMaxNanos();
@@ -98,7 +99,10 @@ final class Watchdog {
         }
     }
 
-    /** Other members may have been stopped for good by someone who does not know that they are needed. */
+    /**
+     * Warns about missing entries, because an operator may have stopped the other members without knowing that this
+     * node needs them.
+     */
     private void lookAtLog(Raft raft, long now) {
         if (!raft.isRepairing()) {
             lacks = false;

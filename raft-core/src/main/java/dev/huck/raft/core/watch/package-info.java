@@ -1,2 +1,2 @@
-/** What a node reports about itself: events, metrics, warnings. */
+/** Monitoring of a node: its events, metrics, status and warnings. */
 package dev.huck.raft.core.watch;

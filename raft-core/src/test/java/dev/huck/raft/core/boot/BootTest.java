@@ -93,7 +93,7 @@ class BootTest {
         }
     }
 
-    /** What a node that left this record behind takes itself for, when it is started in a run of the system. */
+    /** Starts a node with the given earlier record and operating system boot id, and returns its new record. */
     private static NodeRecord start(NodeRecord before, String boot, int entries) throws IOException {
         return start(before, boot, entries, Options.builder().build());
     }
@@ -170,7 +170,10 @@ class BootTest {
         }
     }
 
-    /** What is left of a log of five entries, the first two of them compacted. */
+    /**
+     * Returns the last position that remains of a log of five entries, two of them compacted, after the untrusted
+     * entries are dropped.
+     */
     private static LogPosition left(long trusted) throws IOException {
         MemoryLogStore store = log(5);
         store.truncatePrefix(2);
@@ -192,7 +195,7 @@ class BootTest {
         assertEquals(new LogPosition(2, 1), left(0));
     }
 
-    /** A world whose node has run, and that opens these logs next. */
+    /** Returns an environment whose node has run before, and that opens the given logs in order. */
     private static NodeWorld world(NodeRecord before, NodeWorld.Opening... logs) throws IOException {
         NodeWorld world = new NodeWorld(store -> store);
         try (NodeFile file = NodeFile.open(world.disk())) {
@@ -387,7 +390,7 @@ class BootTest {
         behindSnapshot.truncatePrefix(2);
         for (MemoryLogStore kept : List.of(log(5), behindSnapshot)) {
             LogPosition base = kept.base();
-            // As a disk that is full, or a process that is killed, once the old log is gone.
+            // Simulates a full disk, or a killed process, after the old log has been emptied.
             LogStore full = new Spoiled(kept) {
                 @Override
                 public void append(List<LogEntry> entries) throws IOException {
@@ -438,7 +441,7 @@ class BootTest {
         assertTrue(message.contains("--readmit"), message);
     }
 
-    /** Mending goes on while a new leader overwrites the log from before the cut. */
+    /** During a repair, a new leader may overwrite the log from a point before the first truncation. */
     @Test
     void aLogThatIsShorterThanWhereItWasCutBeforeIsCutAgain() throws IOException {
         NodeWorld world = world(ran(Durability.HIGH, true), () -> new RottenLog(log(9), 7L), () -> {
@@ -508,19 +511,19 @@ class BootTest {
     @Test
     void aStartThatIsCutShortIsRepeatedWhateverItHasDoneByThen() throws IOException {
         NodeWorld world = world(ran(Durability.HIGH, true));
-        // Before the log went: the next one finds it again.
+        // Interrupted before the log was set aside: the next start finds the damaged log again.
         world.logs.add(() -> unreadable(log(9)));
         world.setAsideFails = true;
         StartingLog first = open(world);
         assertThrows(IOException.class, () -> Boot.recover(first, null, Limits.DEFAULT));
         assertEquals(Loss.CORRUPTION, first.record().loss());
         world.setAsideFails = false;
-        // When it had gone, before there was another.
+        // Interrupted after the log was set aside, before a new log was opened.
         world.logs.addAll(List.of(() -> unreadable(log(9)), BootTest::inUse));
         StartingLog second = open(world);
         assertThrows(IOException.class, () -> Boot.recover(second, null, Limits.DEFAULT));
         assertEquals(List.of(Loss.CORRUPTION), world.setAside);
-        // And when there was.
+        // The third start opens the new, empty log.
         world.logs.add(MemoryLogStore::new);
         StartingLog third = open(world);
         Boot.recover(third, snapshot(10, 2), Limits.DEFAULT);
@@ -529,7 +532,7 @@ class BootTest {
         assertEquals(1, world.setAside.size());
     }
 
-    /** Nobody knows which entries are damaged. */
+    /** Returns a log whose reads fail without identifying the damaged entries. */
     private static LogStore unreadable(MemoryLogStore store) {
         return new Spoiled(store) {
             @Override

@@ -17,9 +17,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Visits every state that nodes can reach which form a cluster. A node can learn of another whatever was ever true of it, or
- * nothing, at any time: so messages that are late, lost, repeated or out of order are all covered, and so are restarts, as a
- * node keeps only its own standing. A node whose directory is emptied is one more node.
+ * Explores every state that bootstrapping nodes can reach. At any time a node may see any past state of another node,
+ * or nothing. That covers late, lost, duplicated and reordered messages, and also restarts, since a node persists only
+ * its own state. A node whose directory is emptied counts as an additional node.
  */
 final class PactSearch {
     private static final int NONE = 0;
@@ -28,17 +28,17 @@ final class PactSearch {
     private final int expect;
     private final Algorithm algorithm;
 
-    /** What is checked. */
+    /** The bootstrap algorithm under test. */
     interface Algorithm {
         Step next(Standing self, int expect, Collection<Standing> others);
     }
 
     /**
-     * A node.
+     * The state of one node in the model.
      *
-     * @param cluster the founder of its cluster, or none
-     * @param promisedTo whose cluster it waits for, or none
-     * @param told what others may have heard of it
+     * @param cluster the store id of the founder of the node's cluster; 0 for none
+     * @param promisedTo the store id of the node whose cluster this node waits for; 0 for none
+     * @param told all past states of the node, any of which other nodes may see
      */
     private record Node(int cluster, long promisedTo, Set<Standing> told) {
         Node {
@@ -53,10 +53,10 @@ final class PactSearch {
     }
 
     /**
-     * What was found.
+     * The result of exploring all reachable states.
      *
-     * @param mostClusters the most that were founded in one run
-     * @param stuck states from which the nodes can't all get into one cluster any more
+     * @param mostClusters the largest number of clusters created in any run
+     * @param stuck examples of states from which the nodes can never all reach one cluster
      */
     record Result(int states, int mostClusters, List<String> stuck) {}
 
@@ -97,7 +97,7 @@ final class PactSearch {
         return clusters;
     }
 
-    /** Goes back from the states in which all are in one cluster; what is not met can't get there. */
+    /** Searches backwards from the states in which all nodes share one cluster; any state not reached is stuck. */
     private static List<String> stuck(Map<List<Node>, Set<List<Node>>> before) {
         Set<List<Node>> good = new HashSet<>();
         Deque<List<Node>> next = new ArrayDeque<>();
@@ -137,7 +137,7 @@ final class PactSearch {
         void at(List<Standing> view);
     }
 
-    /** Every combination of what a node may have heard of the others. */
+    /** Visits every combination of states that a node may have seen of the other nodes. */
     private void views(List<Node> state, int self, int other, List<Standing> view, Look look) {
         if (other > nodes) {
             look.at(view);
@@ -158,7 +158,7 @@ final class PactSearch {
         if (step instanceof Promise promise) {
             found.add(with(state, self, node.now(self, NONE, promise.to())));
         } else if (step instanceof Found) {
-            // The others hear of it when they see a member, or when it calls them.
+            // The other nodes learn of the new cluster when they see a member, or when the founder contacts them.
             found.add(with(state, self, node.now(self, self, node.promisedTo())));
         } else if (step instanceof Join) {
             for (int cluster : clusters(state)) {

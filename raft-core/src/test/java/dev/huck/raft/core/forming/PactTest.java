@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Empty nodes form one cluster, whatever they hear of each other and when. */
+/** Empty nodes create exactly one cluster, whatever messages they receive from each other and whenever. */
 class PactTest {
     private static Standing free(long store) {
         return new Standing(store, false, 0);
@@ -32,13 +32,13 @@ class PactTest {
         assertEquals(List.of(), result.stuck());
     }
 
-    /** The limit that the documentation states. */
+    /** Confirms the limit on the number of empty nodes that the documentation states. */
     @Test
     void twiceTheExpectedNumberCanFormTwoClusters() {
         assertEquals(2, new PactSearch(4, 2, Pact::next).run().mostClusters());
     }
 
-    /** Shows that the search finds what it is there for. */
+    /** Shows that the model checker detects a faulty algorithm. */
     @Test
     void ifTheLowestThatANodeSeesFoundedThereCouldBeTwo() {
         PactSearch.Algorithm wrong = (self, expect, others) -> {

@@ -31,9 +31,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Requests to join. */
+/** Tests how a member handles join requests and address announcements. */
 class AdmissionsTest {
-    /** By the address to which it was sent. */
+    /** The last message sent to each address. */
     private final Map<String, PeerMessage> sent = new LinkedHashMap<>();
 
     private final List<Event> proposed = new ArrayList<>();
@@ -86,7 +86,7 @@ class AdmissionsTest {
         assertEquals(List.of(), proposed);
         JoinReply reply = (JoinReply) sent.get("host:9");
         assertTrue(!reply.accepted() && reply.message().contains("it was removed"), reply.message());
-        // It was started anew, or called.
+        // The node was restarted with an empty directory or invited, so it sends a real join request.
         admissions.requested(new JoinRequest(joining(9), true, false, new LogPosition(1, 4)), 1, follows(1));
         assertEquals(1, proposed.size());
     }
@@ -95,7 +95,7 @@ class AdmissionsTest {
         return member(id).as(Member.Part.JOINING);
     }
 
-    /** Joins, replaces a member, joins as a learner, moves. */
+    /** Covers four requests: to join, to replace a member, to join as a learner, and to change an address. */
     @Test
     void aRequestThatAChangeHasOvertakenIsCarriedOutOnlyIfItStillHolds() {
         Member another = new Member(9, "n2", "host:9", Member.Part.JOINING, Member.Versions.CURRENT);
@@ -147,12 +147,12 @@ class AdmissionsTest {
         admissions.requested(new JoinRequest(newcomer, false, false), 0, follows(2));
         assertEquals(Map.of("host:2", new JoinRequest(newcomer, true, false)), sent);
         sent.clear();
-        // Somebody who takes this node for the leader has passed it on.
+        // A node that believes this node to be the leader has forwarded the request.
         admissions.requested(new JoinRequest(newcomer, true, false), 0, follows(2));
         assertEquals(Map.of("host:9", new JoinReply(9, false, "CLUSTERDOWN no leader is known at the moment")), sent);
     }
 
-    /** All have moved at once and were told the new address of one alone, whose log is lost. */
+    /** All nodes have moved at once, and know the new address of only one node, which has lost its log. */
     @Test
     void aNodeThatLostItsLogTellsThoseThatSpeakToItOfEachOther() {
         View lost = follows(0, Configuration.EMPTY);

@@ -24,7 +24,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A node that has a cluster and is told to join: the same one, or another. It is store 9 of cluster 1. */
+/**
+ * Tests a node that already has a cluster and is started with {@code --join}, naming the same or another cluster. The
+ * node is store 9 of cluster 1.
+ */
 class JoinCheckTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long CALL = 4711;
@@ -114,12 +117,12 @@ class JoinCheckTest {
         answer(check, CALL, 5, 0);
         assertEquals(3, asked.size(), "that one has no cluster");
         answer(check, CALL + 1, 5, 2);
-        assertEquals(List.of(), failures, "nobody was asked that");
+        assertEquals(List.of(), failures, "the answer has an unknown request id");
         pass(60);
         asked.clear();
         pass(60);
         assertEquals(List.of(), asked);
         answer(check, CALL, 5, 2);
-        assertEquals(List.of(), failures, "it has served too long for that");
+        assertEquals(List.of(), failures, "an answer after the timeout must not stop the node");
     }
 }

@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a node asks of the cluster for itself. */
+/** Tests the join requests and address announcements that a node sends for itself. */
 class OwnPlaceTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
@@ -148,7 +148,7 @@ class OwnPlaceTest {
         assertEquals(List.of(new JoinRequest(member(9, "host:9", Part.VOTER), false, false)), askedWithin(SECOND / 10));
     }
 
-    /** The others may have moved too, so that trying them in turn takes long. */
+    /** The other members may have moved too, so trying them in turn can take long. */
     @Test
     void aMemberThatHasMovedTellsTheLeaderIfItKnowsOneAndOtherwiseEachMemberInTurn() {
         leader = 2;
@@ -160,7 +160,7 @@ class OwnPlaceTest {
 
     @Test
     void aMemberThatNoLeaderFindsAlsoSpeaksToTheAddressThatItWasTold() {
-        leader = 0; // All have moved at once: nobody is where the configuration says.
+        leader = 0; // All members have moved at once, so no address in the configuration is correct.
         inForce(5, member(1, "gone:1", Part.VOTER), member(9, "gone:9", Part.VOTER));
         place.start(Options.builder().join("host:1").build());
         askedWithin(5 * SECOND);
@@ -172,21 +172,21 @@ class OwnPlaceTest {
         inForce(5, member(1, "host:1", Part.VOTER), member(9, "host:9", Part.VOTER));
         place.start(Options.builder().build());
         assertEquals(List.of(), askedWithin(10 * SECOND));
-        leader = 0; // What names its place may be in its own log only.
+        leader = 0; // The entry with this node's address may exist only in its own log.
         assertFalse(askedWithin(5 * SECOND).isEmpty());
         leader = 1;
         askedWithin(3 * SECOND);
         assertEquals(List.of(), askedWithin(10 * SECOND));
     }
 
-    /** Restarted at another address while it joined, its log may not have come to the entry that names it. */
+    /** A node that was restarted at another address while joining may not yet have the log entry that lists it. */
     @Test
     void aNodeThatItsLogDoesNotNameYetSaysWhereItIsAndARemovedOneDoesNot() {
         leader = 0;
         inForce(5, member(1, "host:1", Part.VOTER));
         commit = 5;
         place.start(Options.builder().build());
-        assertEquals(Part.VOTER, askedWithin(5 * SECOND).get(0).member().part(), "no wish to come back");
+        assertEquals(Part.VOTER, askedWithin(5 * SECOND).get(0).member().part(), "an announcement, not a request to rejoin");
         removed = true;
         askedWithin(3 * SECOND);
         assertEquals(List.of(), askedWithin(10 * SECOND));
@@ -216,7 +216,7 @@ class OwnPlaceTest {
         place.replied(refusal);
     }
 
-    /** They may all have moved at once, and know each other by the same address. */
+    /** All members may have moved at once, and share only the same join address. */
     @Test
     void aLeaderCallsSilentMembersAtTheAddressThatItWasTold() {
         inForce(5, member(9, "host:9", Part.VOTER), member(1, "host:1", Part.VOTER));
@@ -228,7 +228,7 @@ class OwnPlaceTest {
         assertEquals(Set.of("host:2"), askedAt);
     }
 
-    /** They may know only others that wait, too. */
+    /** Nodes that started late may know only other nodes that are waiting too. */
     @Test
     void aMemberOfAFormedClusterCallsThoseThatCameTooLateForThat() {
         inForce(5, member(9, "host:9", Part.VOTER), member(1, "host:1", Part.VOTER));
@@ -246,7 +246,7 @@ class OwnPlaceTest {
         return askedAt;
     }
 
-    /** It may have been added again since, and its log may not say so yet. */
+    /** The node may have been added again, although its log does not show that yet. */
     @Test
     void aRemovedNodeThatIsToldWhereTheClusterIsAnnouncesItself() {
         inForce(5, member(1, "host:1", Part.VOTER));
@@ -254,7 +254,7 @@ class OwnPlaceTest {
         removed = true;
         leader = 0;
         place.start(Options.builder().join("host:2").build());
-        assertEquals(Part.VOTER, askedWithin(5 * SECOND).get(0).member().part(), "no wish to come back");
+        assertEquals(Part.VOTER, askedWithin(5 * SECOND).get(0).member().part(), "an announcement, not a request to rejoin");
         assertTrue(askedAt.contains("host:2"), askedAt::toString);
     }
 
@@ -271,7 +271,7 @@ class OwnPlaceTest {
         assertTrue(String.valueOf(ended.getMessage()).contains("refused this node"), ended::toString);
     }
 
-    /** Any of them may be dead, or look for the cluster itself. */
+    /** Any of the listed nodes may be down, or may itself be looking for the cluster. */
     @Test
     void everyMemberThatItWasToldIsAskedInTurn() {
         place.start(Options.builder().join("host:1, host:2").build());

@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Store 1 asks its cluster of stores 1 and 2. */
+/** Store 1 requests status reports in a cluster of stores 1 and 2. */
 class RollCallsTest {
     private static final Map<String, Long> FIGURES = Map.of("term", 5L);
 

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 
-/** What whoever asks for a hand-over is told. */
+/** Tests the results that callers of a leadership transfer receive. */
 class TransfersTest {
     private final StepStage stage = new StepStage();
     private final Peers peers = new Peers(1, new Incarnation(1, 1), "host:1", new TestTransport(), 1, new Metrics());
@@ -97,7 +97,7 @@ class TransfersTest {
     @Test
     void whoDoesNotAnswerIsRefusedAtOnce() {
         Raft raft = core.leader(Part.VOTER, Part.VOTER, Part.VOTER);
-        core.run(raft, 1_500); // Only 2 answers.
+        core.run(raft, 1_500); // Only store 2 responds to heartbeats.
         assertEquals("BUSY n3 does not respond; this node continues to lead", failure(begin(of(raft), "n3")));
         assertEquals(List.of(), asked);
     }

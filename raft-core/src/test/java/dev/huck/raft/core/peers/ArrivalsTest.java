@@ -22,11 +22,14 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** What peers send while the loop stands still is bounded, and what is lost first is what is sent again. */
+/**
+ * Peer messages that queue up while the event loop is stalled are bounded, and the first to be dropped are those that
+ * the sender retransmits.
+ */
 class ArrivalsTest {
     private static final int WINDOW = 1_000;
     private static final int BUDGET = 5_000;
-    private static final int FULL = 872; // With what a message costs beside, two fill the room for entries.
+    private static final int FULL = 872; // With the per-message overhead, two frames of the size above fill the quota for entries.
 
     private static final PeerMessage ENTRIES = append(List.of(new LogEntry(1, 1, new byte[9])));
     private static final PeerMessage PIECE =

@@ -8,7 +8,7 @@ import dev.huck.raft.core.message.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is kept of members whose new incarnation is being written down. */
+/** Tests the buffering of messages from members whose new incarnation is being written to disk. */
 class EarlyMessagesTest {
     private final EarlyMessages early = new EarlyMessages();
 

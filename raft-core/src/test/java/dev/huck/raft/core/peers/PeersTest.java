@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Who has spoken from where is remembered of members, and of some others. */
+/** A node remembers the sender addresses of all members, and of a limited number of other nodes. */
 class PeersTest {
     private static final int OTHERS = 64;
 
@@ -42,7 +42,7 @@ class PeersTest {
                 (envelope, taken) -> {});
     }
 
-    /** Members that are not where they were written down. */
+    /** Sets a configuration whose addresses differ from those that the members send from. */
     private void configure(long index, long... stores) {
         List<Member> members = LongStream.of(stores)
                 .mapToObj(store -> new Member(store, "n" + store, "old:" + store, Part.VOTER, Versions.CURRENT))
@@ -98,14 +98,17 @@ class PeersTest {
         assertEquals(1, metrics.get("received_query"));
     }
 
-    /** The transport looks for a peer where it speaks from, and lets nobody stay who looks for another node here. */
+    /**
+     * The transport uses the sender's address to find the peer, and closes connections whose frames are meant for
+     * another node.
+     */
     @Test
     void theTransportIsToldWhoSpeaksAndWhoLooksForAnotherNode() {
         List<String> speak = new ArrayList<>();
         assertTrue(peers.received(frame(1, 1), speak::add, (envelope, taken) -> {}));
         assertFalse(peers.received(frame(1, 2), speak::add, (envelope, taken) -> {}), "another directory");
         assertFalse(peers.received(frame(2, 1), speak::add, (envelope, taken) -> {}), "another cluster");
-        assertTrue(peers.received(new byte[9], speak::add, (envelope, taken) -> {}), "nobody knows for whom it was");
+        assertTrue(peers.received(new byte[9], speak::add, (envelope, taken) -> {}), "the receiver of an invalid frame is unknown");
         assertEquals(List.of("host:7"), speak);
     }
 

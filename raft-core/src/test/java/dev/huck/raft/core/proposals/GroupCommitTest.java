@@ -44,7 +44,7 @@ final class GroupCommitTest {
         assertEquals(raft.last().index(), raft.commitIndex());
     }
 
-    /** The disk does what it was asked to. */
+    /** Completes all disk writes that the consensus core has requested. */
     private void write() {
         for (Effect effect : raft.effects()) {
             if (effect instanceof Effect.Persist persist) {
@@ -129,7 +129,7 @@ final class GroupCommitTest {
         propose(8);
         commit(3, 5);
         assertEquals(6, group.patience(5, 100, now), "the twelfth");
-        assertEquals(0, group.patience(0, 100, now), "somebody has to begin to wait");
+        assertEquals(0, group.patience(0, 100, now), "the first command must wake the loop to start the timer");
         assertEquals(0, group.patience(5, 100, now + 3 * MILLIS));
     }
 }

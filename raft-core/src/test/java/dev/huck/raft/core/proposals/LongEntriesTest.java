@@ -30,7 +30,7 @@ final class LongEntriesTest {
         writes = new ArrayList<>(shell.loop.submitted);
     }
 
-    /** As the loop does: the first one leaves as soon as its entry is there. */
+    /** Imitates the event loop: proposes the first write as soon as its entry is encoded. */
     private void admit() {
         while (!writes.isEmpty()) {
             byte[] entry = entries.take(List.of(writes.get(0)), List.of(command(writes.get(0))), origins, false);
@@ -83,7 +83,7 @@ final class LongEntriesTest {
         origins = List.of(new Origin(1, 2));
         admit();
         files.run();
-        origins = List.of(); // An older member has joined.
+        origins = List.of(); // A member of an older version, which can't read origins, has joined.
         loop.run();
         assertEquals(List.of(), admitted);
         files.run();

@@ -49,7 +49,7 @@ final class PatienceTest {
         return List.copyOf(made);
     }
 
-    /** How much the loop has found in its mailbox, in submitted lists. */
+    /** Returns how many submitted lists of requests the event loop has taken from its mailbox. */
     private int taken() {
         stage.run();
         return taken;
@@ -99,7 +99,10 @@ final class PatienceTest {
         assertEquals(2, taken());
     }
 
-    /** Whoever submits as the loop loses patience may still see that it has some; then the loop sees what came. */
+    /**
+     * A client that submits while the event loop lowers the limit may still see the old limit; the loop must then see
+     * the request.
+     */
     @Test
     void nothingIsForgottenThatComesAsPatienceEnds() throws Exception {
         List<Operation> operation = writes(1);

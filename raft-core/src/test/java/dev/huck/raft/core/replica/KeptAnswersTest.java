@@ -59,7 +59,7 @@ final class KeptAnswersTest {
         assertEquals(List.of(), kept.releaseAll());
     }
 
-    /** What was taken for it is lost, so its client has to be told. */
+    /** The element popped for the command is lost, so the client must learn that the outcome is unknown. */
     @Test
     void whatCanNotBeSentAgainIsUnknown() {
         assertEquals(

@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** When the log is synced, by a clock that moves when the test says so. */
+/** Tests when the log is synced, using a manually advanced clock. */
 class LogWriterTest {
     private final StepStage stage = new StepStage();
     private final List<Long> syncedAfterMillis = new ArrayList<>();
@@ -59,7 +59,7 @@ class LogWriterTest {
         }
     };
     private final Metrics metrics = new Metrics();
-    /** For how long the disk has kept the log's stage, in nanoseconds. */
+    /** The nanoseconds for which the simulated disk has blocked the log thread. */
     private long slept;
 
     private long appendTakes;

@@ -62,7 +62,7 @@ final class RequestsTest {
     void aQuestionIsAskedOnceUntilItIsAnsweredAndCountsFromTheFirstTime() {
         requests.refresh();
         shell.stage.pass(200 * MILLIS);
-        requests.refresh(); // for somebody else
+        requests.refresh(); // a second reader asks while the first request is pending
         shell.stage.pass(100 * MILLIS);
         requests.readReady(new Effect.ReadReady(-1, 0));
         assertEquals("", reads(299).received());

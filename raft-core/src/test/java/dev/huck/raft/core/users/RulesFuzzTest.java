@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever rules are sent, they are applied or refused; and a user that was printed, saved or sent to other nodes is the same
- * again. Part of {@code bin/huck-fuzz}.
+ * Random ACL rules are either applied or refused with an error, and a user is unchanged after being printed, saved or
+ * replicated. Part of {@code bin/huck-fuzz}.
  */
 @Tag("fuzz")
 class RulesFuzzTest {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Redis's rules for users, one by one. */
+/** Tests each of Redis's ACL rules. */
 class SetUserTest {
     static final CommandSpec GET =
             spec("get", "readonly", "fast").keys(KeySpec.at(1).access("RO", "access"));
@@ -121,7 +121,7 @@ class SetUserTest {
                 user.check(DEL, Command.of("del", "w1", "r1")).explanation());
     }
 
-    /** As {@code SORT a GET b*} does. */
+    /** An example is {@code SORT a GET b*}, whose keys depend on the sorted elements. */
     @Test
     void whoReadsKeysThatOnlyTheDataTellsNeedsAllOfThem() throws RuleException {
         CommandSpec sort = spec("sort", "readonly")
@@ -141,7 +141,7 @@ class SetUserTest {
         assertFalse(may(user, GET, "get", "b") || may(user, DEL, "del", "a"));
     }
 
-    /** Nobody knows which keys it uses. */
+    /** The keys of an undeclared command are unknown. */
     @Test
     void aCommandThatItsMachineDoesNotDeclareNeedsItsNameAndAllKeys() throws RuleException {
         Vocabulary open = Vocabulary.of(List.of(), true);
@@ -166,7 +166,7 @@ class SetUserTest {
                 SetUser.withoutPasswords(List.of("on", ">pw", "<pw", "(~a", ">b)", ">pw")));
     }
 
-    /** Earlier commands of the same client may still be on their way. */
+    /** Earlier commands of the same client may still be in flight and change the user. */
     @Test
     void onlyWhatIsWrongForAnyUserIsRefusedEarly() throws RuleException {
         SetUser.check(List.of("<pw", "!" + "0".repeat(64), "~*", "~a"), KNOWN);

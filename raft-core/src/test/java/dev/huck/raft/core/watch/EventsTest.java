@@ -49,7 +49,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What a node tells and counts of itself. What stands still or falls silent is {@link WatchdogTest}'s. */
+/** Tests the events and metrics that a node publishes. {@link WatchdogTest} covers stalls and silent peers. */
 class EventsTest {
     private final StepStage stage = new StepStage();
     private final Metrics metrics = new Metrics();
@@ -147,12 +147,12 @@ class EventsTest {
             try (Client client = node.client()) {
                 client.send("inc").toCompletableFuture().get(60, TimeUnit.SECONDS);
             }
-            // The reply leaves before the node publishes how far it has applied.
+            // The reply is sent before the node publishes its applied index.
             await().atMost(Duration.ofSeconds(60))
                     .until(node::status, status -> status.appliedIndex() == status.lastIndex());
             long covered = node.snapshot().toCompletableFuture().get(60, TimeUnit.SECONDS);
             NodeEvent event;
-            do { // A busy computer looks like a stall.
+            do { // Skip stall events, which an overloaded computer can cause.
                 event = assertNotNullEvent(told.poll(60, TimeUnit.SECONDS));
             } while (event instanceof NodeEvent.StallBegan || event instanceof NodeEvent.StallEnded);
             assertEquals(
@@ -175,7 +175,7 @@ class EventsTest {
         }
     }
 
-    /** What a node of three tells: {@code host:1}, which is store 1, beside 2 and 3. */
+    /** The observer of {@code host:1}, which is store 1 in a cluster with stores 2 and 3. */
     private final class Told {
         final Peers peers = new Peers(1, new Incarnation(1, 1), "host:1", new TestTransport(), 1, metrics);
         final Configuration three = new Configuration(7, List.of(member(1), member(2), member(3)), Settings.DEFAULT);

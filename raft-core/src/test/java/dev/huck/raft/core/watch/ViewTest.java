@@ -9,7 +9,7 @@ import dev.huck.raft.core.testing.ScriptedCore;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What others see of the core. */
+/** Tests the status of the consensus core that other threads see. */
 class ViewTest {
     private final ScriptedCore core = new ScriptedCore();
 

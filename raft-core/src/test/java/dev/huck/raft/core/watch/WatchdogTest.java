@@ -30,7 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** What stands still is told, once; what comes and goes does not fill the log. */
+/** A stall is reported once, and a flapping peer does not flood the log. */
 class WatchdogTest {
     private static final long MILLIS = 1_000_000L;
     private static final long LIMIT = Configuration.Settings.DEFAULT.electionMaxNanos();
@@ -58,7 +58,7 @@ class WatchdogTest {
         return (Logger) LoggerFactory.getLogger("dev.huck.raft");
     }
 
-    /** A core of store 1, in a cluster of as many voters. */
+    /** Returns the consensus core of store 1 in a cluster with the given number of voters. */
     private Raft core(int voters) {
         return core(voters, null);
     }
@@ -96,7 +96,7 @@ class WatchdogTest {
     void aDiskThatHangsIsToldOnceAndSoIsItsReturn() {
         Raft raft = core(1);
         raft.effects();
-        raft.step(now, new Event.Persisted(Long.MAX_VALUE)); // Its vote; its first entry stays unanswered.
+        raft.step(now, new Event.Persisted(Long.MAX_VALUE)); // The vote is persisted; the write of the first entry never completes.
         raft.effects();
         pass(raft, LIMIT, false);
         assertEquals(List.of(), told, "not before the longest election timeout");
