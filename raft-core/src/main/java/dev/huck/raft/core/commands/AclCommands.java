@@ -7,7 +7,6 @@ import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.core.catalog.Catalog;
-import dev.huck.raft.core.commands.BuiltIns.Handler;
 import dev.huck.raft.core.machine.EngineCommands;
 import dev.huck.raft.core.service.ClientCommands;
 import dev.huck.raft.core.users.Categories;
@@ -85,12 +84,12 @@ final class AclCommands {
                 table,
                 admin("getuser", Arity.arity(2)).help("Returns a user's rules.", "username"),
                 (client, command, reply) ->
-                        AclReplies.user(client.machines().door().user(word(command, 1)), reply));
+                        AclReplies.user(client.context().door().user(word(command, 1)), reply));
         add(
                 table,
                 admin("list", Arity.arity(1)).help("Returns all users with their rules, as in a file."),
                 (client, command, reply) ->
-                        AclReplies.list(client.machines().door().users(), reply));
+                        AclReplies.list(client.context().door().users(), reply));
         table.add(
                 admin("load", Arity.arity(1))
                         .help("Replaces the users of the cluster by those of the file users.acl of this node."),
@@ -107,7 +106,7 @@ final class AclCommands {
                         .help("Creates a user, or changes its rules.", "username", "[rule ...]"),
                 this::setUser);
         add(table, admin("users", Arity.arity(1)).help("Returns the names of all users."), (client, command, reply) -> {
-            Set<String> names = client.machines().door().users().keySet();
+            Set<String> names = client.context().door().users().keySet();
             reply.array(names.size());
             names.forEach(name -> reply.bulk(Words.bytes(name)));
         });
@@ -145,7 +144,7 @@ final class AclCommands {
 
     /** A machine that declares nothing may have any command. */
     private Vocabulary vocabulary(ClientCommands client) {
-        boolean isOpen = client.machines().machine().commands().specs().isEmpty();
+        boolean isOpen = client.context().machine().commands().specs().isEmpty();
         return Vocabulary.of(catalog.apply(client).all(), isOpen);
     }
 
@@ -164,8 +163,8 @@ final class AclCommands {
             throw new CommandException("ERR Usernames can't contain spaces or null characters");
         }
         List<String> rules = words(command, 2);
-        check(client.machines().door().user(name), rules, vocabulary(client));
-        List<String> base = client.machines().door().base(name);
+        check(client.context().door().user(name), rules, vocabulary(client));
+        List<String> base = client.context().door().base(name);
         client.write(EngineCommands.setUser(name, base, SetUser.withoutPasswords(rules)));
     }
 
@@ -216,7 +215,7 @@ final class AclCommands {
     }
 
     private void dryRun(ClientCommands client, Command command, Reply reply) {
-        User user = client.machines().door().user(word(command, 1));
+        User user = client.context().door().user(word(command, 1));
         if (user == null) {
             throw new CommandException("ERR User '" + command.string(1) + "' not found");
         }
@@ -237,7 +236,7 @@ final class AclCommands {
     }
 
     private static void log(ClientCommands client, Command command, Reply reply) {
-        Door door = client.machines().door();
+        Door door = client.context().door();
         if (command.count() == 2 && command.is(1, "reset")) {
             door.log().clear();
             reply.ok();

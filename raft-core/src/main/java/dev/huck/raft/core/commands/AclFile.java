@@ -67,7 +67,7 @@ final class AclFile {
     void save(ClientCommands client, Command command) {
         client.answerLater(
                 () -> {
-                    UserTable all = new UserTable(client.machines().door().users());
+                    UserTable all = new UserTable(client.context().door().users());
                     return later(() -> {
                         write(Words.bytes(UsersFile.write(all)));
                         return (Consumer<Reply>) Reply::ok;

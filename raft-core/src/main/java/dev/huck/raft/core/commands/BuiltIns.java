@@ -22,20 +22,20 @@ import dev.huck.raft.core.reply.Faults;
 import dev.huck.raft.core.reply.ReplyGuard;
 import dev.huck.raft.core.reply.ResultReply;
 import dev.huck.raft.core.service.ClientCommands;
+import dev.huck.raft.core.service.CommandLookup;
 import dev.huck.raft.core.service.NodeCommands;
 import dev.huck.raft.core.storage.SnapshotFiles;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,13 +66,10 @@ public final class BuiltIns implements NodeCommands {
 
     private final List<CommandSpec> transportCommands;
     private final Catalog transports;
-    private final boolean refusesHidden;
+    /** The names of the built-in commands and the transport's commands. Filled by the constructor. */
+    private final Set<String> knownNames = new HashSet<>();
 
-    /** Submits a command's operation, to be answered in its turn. */
-    @FunctionalInterface
-    interface Handler {
-        void submit(ClientCommands client, Command command);
-    }
+    private final boolean refusesHidden;
 
     /**
      * Creates the commands.
@@ -102,7 +99,7 @@ public final class BuiltIns implements NodeCommands {
         this.transports = new Catalog();
         transports.add(transportCommands);
         CommandRegistry.Builder<Handler> table =
-                CommandRegistry.builder(respond -> answer((command, reply) -> respond.accept(reply)));
+                CommandRegistry.builder(respond -> Handler.answer((command, reply) -> respond.accept(reply)));
         table.group("connection", "@connection");
         table.add(
                 CommandSpec.of("ping", Arity.arity(0, 1), "fast", "while_subscribed", "reserved")
@@ -111,13 +108,13 @@ public final class BuiltIns implements NodeCommands {
         table.add(
                 CommandSpec.of("echo", Arity.arity(1), "loading", "stale", "fast", "reserved")
                         .help("Returns the message.", "message"),
-                answer((command, reply) -> reply.bulk(command.bytes(0))));
+                Handler.answer((command, reply) -> reply.bulk(command.bytes(0))));
         new CommandCommand(this::catalog).declare(table);
         table.group("server");
         table.add(
                 CommandSpec.of("time", Arity.arity(0), "loading", "stale", "fast", "reserved")
                         .help("Returns the node's clock."),
-                answer((command, reply) -> time(env, reply)));
+                Handler.answer((command, reply) -> time(env, reply)));
         Topology topology = new Topology(options, cluster, env::nanoTime);
         CommandStats stats = new CommandStats(host.metrics().commands());
         ConfigCommands config = new ConfigCommands(options, transportSettings, counters, stats, clients);
@@ -126,8 +123,8 @@ public final class BuiltIns implements NodeCommands {
                 CommandSpec.of("info", Arity.atLeast(0), "loading", "stale", "while_full", "reserved")
                         .categories("@dangerous")
                         .help("Returns information and statistics about the node.", "[section ...]"),
-                (client, command) -> client.answerOnMachine(
-                        reply -> reply.verbatim(info.text(command, client.machines())), command));
+                (client, command) ->
+                        client.answerOnMachine(reply -> reply.verbatim(info.text(command, client)), command));
         config.declare(table);
         new DiagnosisCommands(counters.slowLog, snapshots, host.budget(), env.wallNanos()).declare(table);
         table.group("server");
@@ -151,28 +148,18 @@ public final class BuiltIns implements NodeCommands {
         table.group("server");
         saving.declareSave(table);
         this.commands = table.build();
+        commands.specs().forEach(spec -> knownNames.add(spec.name()));
+        transportCommands.forEach(spec -> knownNames.add(spec.name()));
         this.yielding = commands.specs().stream()
                 .map(BuiltIns::firstWord)
                 .filter(name -> !commands.hasFlag(name, "reserved") && !name.startsWith("raft"))
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Handles a command that can be answered at once on any thread. */
-    static Handler answer(BiConsumer<Command, Reply> handler) {
-        return (client, command) -> client.answer(reply -> handler.accept(command, reply), command);
-    }
-
-    /**
-     * Submits a command if it is built in.
-     *
-     * @param client the client
-     * @param command the command
-     * @return whether it is built in
-     */
     @Override
     public boolean submit(ClientCommands client, Command command) {
         try {
-            Handler handler = has(command) ? commands.find(command) : null;
+            Handler handler = commands.find(command);
             if (handler == null) {
                 return false;
             }
@@ -183,20 +170,18 @@ public final class BuiltIns implements NodeCommands {
         return true;
     }
 
-    /** Whether a command is built in. */
-    @Override
-    public boolean has(Command command) {
-        return commands.contains(command.name()) && !isYielded(command);
-    }
-
     @Override
     public boolean servesWhileFull(Command command) {
         return commands.hasFlag(command.name(), "while_full");
     }
 
     @Override
-    public @Nullable CommandSpec spec(Command command) {
-        return has(command) ? commands.spec(command) : transports.of(command);
+    public CommandLookup lookUp(Command command) {
+        if (!knownNames.contains(command.name())) {
+            return CommandLookup.NOT_FOUND; // The state machine's commands cost one hash lookup and no allocation.
+        }
+        boolean isBuiltIn = commands.contains(command.name()) && !isYielded(command);
+        return new CommandLookup(isBuiltIn, isBuiltIn ? commands.spec(command) : transports.of(command));
     }
 
     private boolean isYielded(Command command) {
@@ -348,7 +333,7 @@ public final class BuiltIns implements NodeCommands {
 
     private Catalog catalog(ClientCommands client) {
         Catalog all = new Catalog();
-        all.add(client.machines().machine().commands().specs());
+        all.add(client.context().machine().commands().specs());
         all.add(transportCommands);
         all.add(commands.specs().stream()
                 .filter(spec -> !yielded.contains(spec.name()) && !yielded.contains(firstWord(spec)))

@@ -7,7 +7,6 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.core.commands.BuiltIns.Handler;
 import dev.huck.raft.core.commands.Topology.Look;
 import dev.huck.raft.core.commands.Topology.Place;
 import dev.huck.raft.core.machine.HashSlot;
@@ -49,20 +48,20 @@ final class ClusterCommands {
                 look -> reply -> slots(look, reply));
         table.add(
                 CommandSpec.of("cluster|keyslot", Arity.arity(2), "stale").help("Returns a key's slot.", "key"),
-                BuiltIns.answer((command, reply) -> reply.integer(HashSlot.of(command.bytes(1)))));
+                Handler.answer((command, reply) -> reply.integer(HashSlot.of(command.bytes(1)))));
         table.add(
                 CommandSpec.of("cluster|countkeysinslot", Arity.arity(2), "stale")
                         .help("Returns how many keys a slot has. Looks at all keys.", "slot"),
                 this::count);
         table.group("cluster", "@connection");
-        table.add(ignored("readonly", "loading", "stale", "fast"), BuiltIns.answer((command, reply) -> reply.ok()));
-        table.add(ignored("readwrite", "loading", "stale", "fast"), BuiltIns.answer((command, reply) -> reply.ok()));
-        table.add(ignored("asking", "fast"), BuiltIns.answer((command, reply) -> reply.ok()));
+        table.add(ignored("readonly", "loading", "stale", "fast"), Handler.answer((command, reply) -> reply.ok()));
+        table.add(ignored("readwrite", "loading", "stale", "fast"), Handler.answer((command, reply) -> reply.ok()));
+        table.add(ignored("asking", "fast"), Handler.answer((command, reply) -> reply.ok()));
         table.group("server", "@admin", "@dangerous");
         table.add(
                 CommandSpec.of("role", Arity.arity(0), "noscript", "loading", "stale", "fast")
                         .help("Returns whether this node is the master, which means that it leads."),
-                BuiltIns.answer((command, reply) -> role(topology.look(), reply)));
+                Handler.answer((command, reply) -> role(topology.look(), reply)));
     }
 
     private static CommandSpec ignored(String name, String... flags) {
@@ -76,7 +75,7 @@ final class ClusterCommands {
     }
 
     private void add(CommandRegistry.Builder<Handler> table, String name, String help, Answer answer) {
-        table.add(spec(name, help), BuiltIns.answer((command, reply) -> answer.of(topology.look())
+        table.add(spec(name, help), Handler.answer((command, reply) -> answer.of(topology.look())
                 .accept(reply)));
     }
 

@@ -40,7 +40,7 @@ final class CommandCommand {
         void write(Command command, Catalog catalog, Reply reply);
     }
 
-    void declare(CommandRegistry.Builder<BuiltIns.Handler> table) {
+    void declare(CommandRegistry.Builder<Handler> table) {
         table.add(
                 CommandSpec.of("command", Arity.atLeast(0), "loading", "stale", "while_full", "reserved")
                         .help("Describes every command."),
@@ -74,7 +74,7 @@ final class CommandCommand {
         return CommandSpec.of("command|" + subcommand, arity, "loading", "stale");
     }
 
-    private BuiltIns.Handler answer(Answer answer) {
+    private Handler answer(Answer answer) {
         return (client, command) -> {
             Catalog all = catalog.apply(client);
             client.answer(reply -> answer.write(command, all, reply), command);

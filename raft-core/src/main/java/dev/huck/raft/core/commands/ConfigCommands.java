@@ -15,11 +15,10 @@ import dev.huck.raft.api.internal.HostPort;
 import dev.huck.raft.api.internal.NumberSetting;
 import dev.huck.raft.api.spi.LiveSetting;
 import dev.huck.raft.api.spi.Providers;
-import dev.huck.raft.core.commands.BuiltIns.Handler;
 import dev.huck.raft.core.host.ClientCounters;
 import dev.huck.raft.core.host.SlowLog;
+import dev.huck.raft.core.machine.EngineCommands;
 import dev.huck.raft.core.service.ClientCommands;
-import dev.huck.raft.core.service.NodeCommands;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -90,22 +89,20 @@ final class ConfigCommands {
         table.container("config", "Shows and changes settings of this node.", "while_full");
         table.add(
                 spec("get", Arity.atLeast(2)).help("Returns the settings whose names match a pattern.", "pattern ..."),
-                (client, command) ->
-                        client.answer(reply -> get(client.machines().machine(), command, reply), command));
+                (client, command) -> client.answer(reply -> get(client.context().machine(), command, reply), command));
         table.add(
                 spec("set", Arity.atLeast(3))
                         .help("Changes settings until the node stops: all of them, or none.", "name value ..."),
                 this::set);
         table.add(
-                spec("resetstat", Arity.arity(1)).help("Resets what INFO counts."),
-                BuiltIns.answer((command, reply) -> {
+                spec("resetstat", Arity.arity(1)).help("Resets what INFO counts."), Handler.answer((command, reply) -> {
                     counters.reset();
                     stats.reset();
                     reply.ok();
                 }));
         table.add(
                 spec("rewrite", Arity.arity(1)).help("Refused: a node does not change its configuration file."),
-                BuiltIns.answer((command, reply) -> {
+                Handler.answer((command, reply) -> {
                     throw new CommandException(
                             "ERR Rewriting config file: a node does not change it; edit it for the next start");
                 }));
@@ -135,7 +132,7 @@ final class ConfigCommands {
         if (command.count() % 2 == 0) {
             throw new CommandException("ERR wrong number of arguments for 'config|set' command");
         }
-        Map<String, String> shared = client.machines().machine().settings();
+        Map<String, String> shared = client.context().machine().settings();
         List<Object> sharedChanges = new ArrayList<>();
         Set<String> names = new HashSet<>();
         List<Runnable> changes = new ArrayList<>();
@@ -165,7 +162,7 @@ final class ConfigCommands {
     /** Changes settings of the machine through the log, then those of this node. */
     private CompletionStage<Consumer<Reply>> share(List<Object> shared, List<Runnable> changes) {
         Client client = clients.get();
-        return client.send(NodeCommands.CONFIG_SET, shared.toArray()).thenApply(result -> {
+        return client.send(EngineCommands.CONFIG_SET, shared.toArray()).thenApply(result -> {
             client.close();
             if (result instanceof Result.Error error) {
                 return reply -> reply.error(error.message());

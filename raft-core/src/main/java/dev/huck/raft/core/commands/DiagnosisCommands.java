@@ -7,7 +7,6 @@ import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.Redis;
-import dev.huck.raft.core.commands.BuiltIns.Handler;
 import dev.huck.raft.core.host.Budget;
 import dev.huck.raft.core.host.SlowLog;
 import dev.huck.raft.core.storage.SnapshotFiles;
@@ -40,16 +39,16 @@ final class DiagnosisCommands {
         table.add(
                 CommandSpec.of("module|list", Arity.arity(1), "admin", "noscript")
                         .help("Returns nothing."),
-                BuiltIns.answer((command, reply) -> reply.array(0)));
+                Handler.answer((command, reply) -> reply.array(0)));
         table.add(
                 CommandSpec.of("lolwut", Arity.atLeast(0), "readonly", "fast")
                         .help("Returns the version of Redis whose commands this node has.", "[VERSION version]"),
-                BuiltIns.answer((command, reply) -> reply.verbatim("Redis ver. " + Redis.VERSION + "\n")));
+                Handler.answer((command, reply) -> reply.verbatim("Redis ver. " + Redis.VERSION + "\n")));
         table.add(
                 CommandSpec.of("lastsave", Arity.arity(0), "loading", "stale", "fast")
                         .categories("@admin", "@dangerous")
                         .help("Returns when the newest snapshot was taken, in seconds since the epoch."),
-                BuiltIns.answer((command, reply) -> {
+                Handler.answer((command, reply) -> {
                     SnapshotFiles.SnapshotInfo newest = snapshots.newest();
                     reply.integer(newest == null ? startedSeconds : newest.stamp() / 1_000_000_000L);
                 }));
@@ -60,11 +59,11 @@ final class DiagnosisCommands {
         table.add(
                 admin("slowlog|get", Arity.arity(1, 2))
                         .help("Returns the newest slow commands; -1 for all, 10 by default.", "[count]"),
-                BuiltIns.answer((command, reply) -> slowest(count(command), reply)));
+                Handler.answer((command, reply) -> slowest(count(command), reply)));
         table.add(
                 admin("slowlog|len", Arity.arity(1)).help("Returns how many there are."),
-                BuiltIns.answer((command, reply) -> reply.integer(slowLog.size())));
-        table.add(admin("slowlog|reset", Arity.arity(1)).help("Forgets all."), BuiltIns.answer((command, reply) -> {
+                Handler.answer((command, reply) -> reply.integer(slowLog.size())));
+        table.add(admin("slowlog|reset", Arity.arity(1)).help("Forgets all."), Handler.answer((command, reply) -> {
             slowLog.clear();
             reply.ok();
         }));
@@ -113,20 +112,20 @@ final class DiagnosisCommands {
         table.container("latency", "Latency events, which are not recorded: see SLOWLOG.");
         table.add(
                 admin("latency|doctor", Arity.arity(1), "noscript").help("Says what to look at instead."),
-                BuiltIns.answer((command, reply) -> reply.verbatim(NO_LATENCY)));
+                Handler.answer((command, reply) -> reply.verbatim(NO_LATENCY)));
         table.add(
                 admin("latency|graph", Arity.arity(2), "noscript").help("Says that there are no samples.", "event"),
-                BuiltIns.answer((command, reply) ->
+                Handler.answer((command, reply) ->
                         reply.error("ERR No samples available for event '" + command.string(1) + "'")));
         table.add(
                 admin("latency|history", Arity.arity(2), "noscript").help("Returns nothing.", "event"),
-                BuiltIns.answer((command, reply) -> reply.array(0)));
+                Handler.answer((command, reply) -> reply.array(0)));
         table.add(
                 admin("latency|latest", Arity.arity(1), "noscript").help("Returns nothing."),
-                BuiltIns.answer((command, reply) -> reply.array(0)));
+                Handler.answer((command, reply) -> reply.array(0)));
         table.add(
                 admin("latency|reset", Arity.atLeast(1), "noscript").help("Returns 0.", "[event ...]"),
-                BuiltIns.answer((command, reply) -> reply.integer(0)));
+                Handler.answer((command, reply) -> reply.integer(0)));
     }
 
     /** What {@code MEMORY DOCTOR} says about a heap. */
@@ -141,13 +140,13 @@ final class DiagnosisCommands {
         table.container("memory", "Shows how much memory is used.");
         table.add(
                 CommandSpec.of("memory|doctor", Arity.arity(1)).help("Says whether the heap is nearly full."),
-                BuiltIns.answer((command, reply) -> {
+                Handler.answer((command, reply) -> {
                     Runtime heap = Runtime.getRuntime();
                     reply.verbatim(advice(heap.totalMemory() - heap.freeMemory(), heap.maxMemory()));
                 }));
         table.add(
                 CommandSpec.of("memory|stats", Arity.arity(1)).help("Returns what the node counts."),
-                BuiltIns.answer((command, reply) -> {
+                Handler.answer((command, reply) -> {
                     Runtime heap = Runtime.getRuntime();
                     reply.map(4);
                     number("total.allocated", heap.totalMemory() - heap.freeMemory(), reply);

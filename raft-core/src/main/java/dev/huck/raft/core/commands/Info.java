@@ -13,7 +13,7 @@ import dev.huck.raft.core.contract.Cluster;
 import dev.huck.raft.core.env.Environment;
 import dev.huck.raft.core.host.Budget;
 import dev.huck.raft.core.host.ClientCounters;
-import dev.huck.raft.core.service.MachineRunner;
+import dev.huck.raft.core.service.ClientCommands;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -67,7 +67,7 @@ final class Info {
     }
 
     /** Machine stage. */
-    String text(Command command, MachineRunner machines) {
+    String text(Command command, ClientCommands client) {
         Set<String> wanted = new HashSet<>();
         for (int i = 0; i < command.count(); i++) {
             wanted.add(command.string(i).toLowerCase(Locale.ROOT));
@@ -75,7 +75,7 @@ final class Info {
         boolean all = wanted.stream().anyMatch(EVERYTHING::contains);
         boolean usual = wanted.isEmpty() || wanted.contains("default");
         StringBuilder text = new StringBuilder();
-        sections(machines).forEach((title, lines) -> {
+        sections(client).forEach((title, lines) -> {
             if (all || (usual && !title.equals(COMMANDS)) || wanted.contains(title.toLowerCase(Locale.ROOT))) {
                 text.append(text.isEmpty() ? "# " : "\r\n# ").append(title).append("\r\n");
                 lines.forEach((name, value) ->
@@ -85,14 +85,16 @@ final class Info {
         return text.toString();
     }
 
-    private Map<String, Map<String, String>> sections(MachineRunner machines) {
+    private Map<String, Map<String, String>> sections(ClientCommands client) {
         NodeStatus status = cluster.status();
         Map<String, Map<String, String>> sections = new LinkedHashMap<>();
         sections.put("Server", lines(line -> server(status, line)));
-        sections.put("Clients", lines(line -> clients(machines, line)));
+        sections.put("Clients", lines(line -> clients(client, line)));
         sections.put("Memory", lines(this::memory));
         // Clients that wait until the server has loaded its data thus wait until the machine is rebuilt.
-        sections.put("Persistence", lines(line -> line.accept("loading", machines.suspect() == null ? 0 : 1)));
+        sections.put(
+                "Persistence",
+                lines(line -> line.accept("loading", client.machines().suspect() == null ? 0 : 1)));
         sections.put("Stats", lines(this::stats));
         sections.put("Replication", lines(this::replication));
         sections.put("CPU", lines(Info::cpu));
@@ -101,11 +103,11 @@ final class Info {
         sections.put("Cluster", lines(line -> line.accept("cluster_enabled", 1)));
         sections.put("Raft", lines(line -> {
             raft(status, line);
-            machines.sessionFigures(line);
+            client.machines().sessionFigures(line);
         }));
         sections.put("Keyspace", new LinkedHashMap<>());
         try {
-            machines.machine().info().forEach((title, lines) -> sections.computeIfAbsent(
+            client.context().machine().info().forEach((title, lines) -> sections.computeIfAbsent(
                             title, none -> new LinkedHashMap<>())
                     .putAll(lines));
         } catch (Throwable e) {
@@ -154,10 +156,10 @@ final class Info {
         return HostPort.parse(address).map(HostPort::host).orElse("");
     }
 
-    private void clients(MachineRunner machines, BiConsumer<String, Object> line) {
+    private void clients(ClientCommands client, BiConsumer<String, Object> line) {
         line.accept("connected_clients", counters.connected.get());
         line.accept("maxclients", maxClients.get());
-        line.accept("blocked_clients", machines.blockedClients());
+        line.accept("blocked_clients", client.context().connections().blocked());
     }
 
     private void memory(BiConsumer<String, Object> line) {

@@ -8,7 +8,6 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.Glob;
-import dev.huck.raft.core.commands.BuiltIns.Handler;
 import dev.huck.raft.core.machine.EngineCommands;
 import dev.huck.raft.core.machine.Subscriptions;
 import dev.huck.raft.core.machine.Subscriptions.Kind;
@@ -107,7 +106,7 @@ final class MessageCommands {
     }
 
     private static Subscriptions subscriptions(ClientCommands client) {
-        return client.machines().audience().subscriptions();
+        return client.context().audience().subscriptions();
     }
 
     private static void names(CommandRegistry.Builder<Handler> table, String name, Kind kind, String help) {

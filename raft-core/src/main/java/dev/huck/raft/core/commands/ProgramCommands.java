@@ -7,7 +7,6 @@ import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.core.commands.BuiltIns.Handler;
 import dev.huck.raft.core.env.Environment;
 import dev.huck.raft.core.service.ClientCommands;
 import java.time.Duration;
@@ -39,7 +38,7 @@ final class ProgramCommands {
     void declare(CommandRegistry.Builder<Handler> table) {
         table.add(
                 CommandSpec.of("version", Arity.arity(0), "fast").help("Returns the program's version."),
-                BuiltIns.answer((command, reply) -> reply.text(version)));
+                Handler.answer((command, reply) -> reply.text(version)));
         table.add(
                 CommandSpec.of("machine", Arity.arity(0, 1), "fast")
                         .help(

@@ -7,7 +7,6 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.core.commands.BuiltIns.Handler;
 import dev.huck.raft.core.contract.Cluster;
 import dev.huck.raft.core.service.ClientCommands;
 import java.util.List;
@@ -44,13 +43,13 @@ final class RaftCommands {
                 later(command -> cluster.shrinkLog()));
         table.add(
                 shown("raftleader").help("Returns the leader's address."),
-                BuiltIns.answer((command, reply) -> leader(reply)));
+                Handler.answer((command, reply) -> leader(reply)));
         table.add(
                 shown("raftstate").help("Returns this node's role."),
-                BuiltIns.answer((command, reply) -> reply.text(state())));
+                Handler.answer((command, reply) -> reply.text(state())));
         table.add(
                 shown("raftstats").help("Returns statistics about the log."),
-                BuiltIns.answer((command, reply) -> stats(reply)));
+                Handler.answer((command, reply) -> stats(reply)));
         table.add(
                 CommandSpec.of("raftpeers", Arity.arity(0))
                         .help("Asks the members of the cluster for their roles; waits at most a second."),

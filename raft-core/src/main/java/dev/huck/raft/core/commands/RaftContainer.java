@@ -10,7 +10,6 @@ import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.core.commands.BuiltIns.Handler;
 import dev.huck.raft.core.contract.Cluster;
 import dev.huck.raft.core.service.ClientCommands;
 import java.util.Locale;
@@ -31,7 +30,7 @@ final class RaftContainer {
         table.add(
                 spec("config", Arity.arity(1))
                         .help("Returns the configuration in force: its index, its state, and the members."),
-                BuiltIns.answer((command, reply) -> configuration(reply)));
+                Handler.answer((command, reply) -> configuration(reply)));
         for (ChangeStep step : ChangeStep.ALL) {
             table.add(step.spec(), this::change);
         }

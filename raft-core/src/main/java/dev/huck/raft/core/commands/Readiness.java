@@ -10,7 +10,6 @@ import dev.huck.raft.api.Health.Check;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.Role;
-import dev.huck.raft.core.commands.BuiltIns.Handler;
 import dev.huck.raft.core.contract.Cluster;
 import java.util.List;
 import java.util.stream.Collectors;

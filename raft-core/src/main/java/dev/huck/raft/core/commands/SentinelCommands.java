@@ -7,7 +7,6 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.core.commands.BuiltIns.Handler;
 import dev.huck.raft.core.commands.Topology.Look;
 import dev.huck.raft.core.commands.Topology.Place;
 import dev.huck.raft.core.machine.Subscriptions;
@@ -43,7 +42,7 @@ final class SentinelCommands {
         add(table, "master", "Returns details of the leader.", this::master);
         table.add(
                 spec("masters", 1).help("Returns details of the leader, as the only master."),
-                BuiltIns.answer((command, reply) -> {
+                Handler.answer((command, reply) -> {
                     Look look = topology.look();
                     reply.array(look.master == null ? 0 : 1);
                     if (look.master != null) {
@@ -52,7 +51,7 @@ final class SentinelCommands {
                 }));
         table.add(
                 spec("myid", 1).help("Returns this node's id."),
-                BuiltIns.answer(
+                Handler.answer(
                         (command, reply) -> reply.text(topology.look().self().id())));
         for (String name : List.of("replicas", "slaves")) {
             add(table, name, "Returns details of the other nodes.", this::replicas);
@@ -71,7 +70,7 @@ final class SentinelCommands {
     /** Adds a subcommand with the master's name. */
     private void add(CommandRegistry.Builder<Handler> table, String name, String help, BiConsumer<Look, Reply> answer) {
         boolean addressOnly = name.startsWith("get-");
-        table.add(spec(name, 2).help(help, "master-name"), BuiltIns.answer((command, reply) -> {
+        table.add(spec(name, 2).help(help, "master-name"), Handler.answer((command, reply) -> {
             if (command.string(1).equals(Subscriptions.MASTER)) {
                 if (!addressOnly) {
                     // For the next answer: clients ask on their way to a new leader, and must not wait for the dead

@@ -10,7 +10,6 @@ import dev.huck.raft.api.MembershipChange;
 import dev.huck.raft.api.NodeStatus;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.internal.Glob;
-import dev.huck.raft.core.commands.BuiltIns.Handler;
 import dev.huck.raft.core.contract.Cluster;
 import dev.huck.raft.core.service.ClientCommands;
 import java.nio.charset.StandardCharsets;
@@ -32,16 +31,16 @@ final class ServerCommands {
         table.add(
                 CommandSpec.of("raft|leader", Arity.arity(1))
                         .help("Returns the leader's address; empty if none is known."),
-                BuiltIns.answer(
+                Handler.answer(
                         (command, reply) -> reply.text(cluster.status().leader().orElse(""))));
         table.add(
                 CommandSpec.of("raft|info", Arity.atLeast(1))
                         .help("Returns the statistics whose names match a pattern, or all.", "[pattern ...]"),
-                BuiltIns.answer(this::info));
+                Handler.answer(this::info));
         table.container("raft|server", "Shows and changes the members.");
         table.add(
                 CommandSpec.of("raft|server|list", Arity.arity(2)).help("Returns the members."),
-                BuiltIns.answer((command, reply) -> list(reply)));
+                Handler.answer((command, reply) -> list(reply)));
         table.add(
                 CommandSpec.of("raft|server|add", Arity.arity(4, 5), "admin")
                         .help(

@@ -3,7 +3,6 @@ package dev.huck.raft.core.commands;
 import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
-import dev.huck.raft.core.commands.BuiltIns.Handler;
 import dev.huck.raft.core.entry.SessionTag;
 import dev.huck.raft.core.service.ClientCommands;
 

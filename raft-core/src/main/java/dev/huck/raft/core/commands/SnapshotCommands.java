@@ -7,7 +7,6 @@ import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.core.commands.BuiltIns.Handler;
 import dev.huck.raft.core.contract.Cluster;
 import dev.huck.raft.core.env.Environment;
 import dev.huck.raft.core.env.Stage;
@@ -57,7 +56,7 @@ final class SnapshotCommands {
         table.add(
                 CommandSpec.of("raft|snapshot|list", Arity.arity(2))
                         .help("Returns this node's snapshots, the newest first."),
-                BuiltIns.answer((command, reply) -> {
+                Handler.answer((command, reply) -> {
                     List<SnapshotInfo> all = files.all();
                     reply.array(all.size());
                     all.forEach(info -> describe(info, reply));
@@ -65,7 +64,7 @@ final class SnapshotCommands {
         table.add(
                 CommandSpec.of("raft|snapshot|file", Arity.arity(3), "admin")
                         .help("Returns the path of a snapshot's file on this node's machine.", "id"),
-                BuiltIns.answer((command, reply) -> reply.text(directory
+                Handler.answer((command, reply) -> reply.text(directory
                         .toAbsolutePath()
                         .normalize()
                         .resolve(find(command.string(2)).name())

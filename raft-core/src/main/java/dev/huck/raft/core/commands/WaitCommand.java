@@ -7,7 +7,6 @@ import dev.huck.raft.api.CommandRegistry;
 import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.Reply;
-import dev.huck.raft.core.commands.BuiltIns.Handler;
 import dev.huck.raft.core.commands.Topology.Look;
 import dev.huck.raft.core.commands.Topology.Place;
 import dev.huck.raft.core.env.Environment;

@@ -30,6 +30,9 @@ import java.util.stream.Stream;
  * proposed one may not know of the other. Machine stage only.
  */
 public final class EngineCommands {
+    /** The name of the state machine's write command that carries a {@code CONFIG SET} of one of its settings. */
+    public static final String CONFIG_SET = "config-set";
+
     /** Lets time go on: the machine does what is due, and the patience of commands that wait may end. */
     public static final Command TICK = Command.of(SessionTag.ENGINE, "tick");
 

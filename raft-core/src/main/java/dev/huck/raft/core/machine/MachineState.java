@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * The machine's current instance, its position in the log, and whether it can be trusted. Machine stage only, unless
  * stated otherwise.
  */
-public final class MachineState {
+public final class MachineState implements CurrentMachine {
     private static final Logger LOG = LoggerFactory.getLogger(MachineState.class);
 
     private final Supplier<? extends Machine> machines;
@@ -122,11 +122,13 @@ public final class MachineState {
     }
 
     /** The instance. Thread-safe. */
+    @Override
     public Machine machine() {
         return machine;
     }
 
     /** A number that changes whenever the instance is replaced. Thread-safe. */
+    @Override
     public int epoch() {
         return epoch;
     }

@@ -23,8 +23,7 @@ public final class Rebuild {
     private final MachineState state;
     private final ReplicatedPass pass;
     private final Replicator replicator;
-    private final Runnable changed;
-    private final Runnable replaced;
+    private final StateListener listener;
 
     private long backOff = MIN_BACK_OFF_NANOS;
     private boolean rebuildScheduled;
@@ -46,8 +45,7 @@ public final class Rebuild {
      * @param state the machine
      * @param pass runs its writes
      * @param replicator is notified
-     * @param changed called when the state has become suspect or was replaced
-     * @param replaced called when there is a new machine instance
+     * @param listener is notified when the state has become suspect or was replaced
      */
     public Rebuild(
             Stage stage,
@@ -55,15 +53,13 @@ public final class Rebuild {
             MachineState state,
             ReplicatedPass pass,
             Replicator replicator,
-            Runnable changed,
-            Runnable replaced) {
+            StateListener listener) {
         this.stage = stage;
         this.inbox = inbox;
         this.state = state;
         this.pass = pass;
         this.replicator = replicator;
-        this.changed = changed;
-        this.replaced = replaced;
+        this.listener = listener;
     }
 
     /** An entry was applied. If the machine is past the entry at which it failed, resets the back-off. */
@@ -83,7 +79,7 @@ public final class Rebuild {
         faultIndex = index;
         state.distrust("MACHINE this node's state is being rebuilt after a failure at index " + index
                 + " (see the log of the node); nothing was done, ask another node or try again later");
-        changed.run();
+        listener.changed();
         replicator.machineFailed(thrown, index);
         rebuildLater();
     }
@@ -105,7 +101,7 @@ public final class Rebuild {
                         ? ": it serves nothing until its directory is emptied and it joins again"
                         : " and is being rebuilt")
                 + "; nothing was done, ask another node");
-        changed.run();
+        listener.changed();
         replicator.machineDistrusted(); // Called here, as an earlier notice of a restart is now outdated.
         diverged = index;
         pass.replyAnyway();
@@ -156,9 +152,9 @@ public final class Rebuild {
     }
 
     private void restarted() {
-        changed.run();
+        listener.changed();
         before = Long.MAX_VALUE;
-        replaced.run();
+        listener.replaced();
         LOG.info("the machine was rebuilt up to index {}", state.index());
         replicator.machineRestarted(state.index(), told);
     }

@@ -52,10 +52,16 @@ public final class Receipts {
     private volatile long comingUntil;
 
     /** What is known of one command. */
-    public static final class Receipt {
+    private final class Receipt implements DeliveryListener {
         private @Nullable Command write;
         private boolean isDelivered;
         private int failures;
+
+        @Override
+        public void delivered() {
+            isDelivered = true;
+            sendIfComplete(this);
+        }
     }
 
     /**
@@ -73,7 +79,7 @@ public final class Receipts {
     }
 
     /** Returns the receipt for the command that ran last, which this node answers; null if it wants none. */
-    public @Nullable Receipt of(CommandContext context) {
+    public @Nullable DeliveryListener of(CommandContext context) {
         if (context.receipt() == null) {
             return null;
         }
@@ -83,7 +89,7 @@ public final class Receipts {
     }
 
     /** Returns the receipt for a command that the leader has answered, and that this node has yet to run. */
-    public @Nullable Receipt relayed(@Nullable CommandId waiting, @Nullable Origin sent) {
+    public @Nullable DeliveryListener relayed(@Nullable CommandId waiting, @Nullable Origin sent) {
         Object command = waiting == null ? sent : waiting;
         if (command == null) {
             return null;
@@ -127,12 +133,6 @@ public final class Receipts {
     /** Whether a node that stops now would leave one unsent. Thread-safe. */
     public boolean areOwed() {
         return clock.getAsLong() - comingUntil < 0 || open.get() > 0;
-    }
-
-    /** A command's reply has left the process. */
-    public void delivered(Receipt receipt) {
-        receipt.isDelivered = true;
-        sendIfComplete(receipt);
     }
 
     private void sendIfComplete(Receipt receipt) {

@@ -4,7 +4,6 @@ import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MessageListener;
-import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Session;
 import dev.huck.raft.core.commands.BuiltIns;
@@ -20,6 +19,7 @@ import dev.huck.raft.core.service.ClientCommands;
 import dev.huck.raft.core.service.ClientContext;
 import dev.huck.raft.core.service.LocalClient;
 import dev.huck.raft.core.service.MachineRunner;
+import dev.huck.raft.core.service.ServerWiring;
 import dev.huck.raft.core.session.Clients;
 import dev.huck.raft.core.storage.SnapshotFiles;
 import java.util.Objects;
@@ -36,8 +36,7 @@ public final class ClientService implements MachineFactory {
     private final SnapshotFiles snapshots;
     private final Runnable shutdown;
     // Set while the node is constructed, and read by other threads through a final field of it.
-    private @Nullable ClientContext context;
-    private @Nullable MachineRunner machine;
+    private @Nullable ServerWiring wiring;
 
     /**
      * Creates a service that is not open yet.
@@ -57,7 +56,6 @@ public final class ClientService implements MachineFactory {
     @Override
     public ReplicatedMachine open(Replicator replicator, Cluster cluster, Mail mail) {
         Environment environment = host.environment();
-        Options options = host.options();
         ClientCounters counters = new ClientCounters(environment.nanoTime());
         BuiltIns commands = new BuiltIns(
                 host,
@@ -68,21 +66,11 @@ public final class ClientService implements MachineFactory {
                 shutdown,
                 host.transport().commands(),
                 host.transport().settings());
-        ClientContext opened = new ClientContext(
-                replicator,
-                commands,
-                host.budget(),
-                host.heap(),
-                host.metrics(),
-                counters,
-                environment::nanoTime,
-                environment::wallNanos);
-        MachineRunner runner = new MachineRunner(environment, machines, snapshots, opened, options, mail);
-        commands.check(runner.machine());
-        runner.boot();
-        context = opened;
-        machine = runner;
-        return runner;
+        ServerWiring opened = new ServerWiring(host, machines, snapshots, replicator, mail, commands, counters);
+        commands.check(opened.context().machine());
+        opened.runner().boot();
+        wiring = opened;
+        return opened.runner();
     }
 
     /**
@@ -112,7 +100,7 @@ public final class ClientService implements MachineFactory {
 
     /** Passes the messages of a channel on; ends that when the result is run. */
     public Runnable listen(String channel, MessageListener listener) {
-        return machine().audience().listen(channel, listener);
+        return context().audience().listen(channel, listener);
     }
 
     /** Whether somebody may run a command. */
@@ -134,14 +122,18 @@ public final class ClientService implements MachineFactory {
     }
 
     Clients replicated() {
-        return machine().clients();
+        return wiring().replicatedClients();
     }
 
     private ClientContext context() {
-        return Objects.requireNonNull(context, "not open");
+        return wiring().context();
     }
 
     private MachineRunner machine() {
-        return Objects.requireNonNull(machine, "not open");
+        return wiring().runner();
+    }
+
+    private ServerWiring wiring() {
+        return Objects.requireNonNull(wiring, "not open");
     }
 }

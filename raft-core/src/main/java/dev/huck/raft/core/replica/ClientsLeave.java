@@ -3,18 +3,19 @@ package dev.huck.raft.core.replica;
 import dev.huck.raft.api.spi.Transport;
 import dev.huck.raft.core.host.Budget;
 import dev.huck.raft.core.peers.Peers;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Redirects and drains the client connections of a node that is shutting down. */
 record ClientsLeave(Transport transport, Peers peers, Budget budget) implements Shutdown.Clients {
+    /** How long clients are given to leave a node that has lost leadership or is stopping. */
+    static final Duration MOVE_TIMEOUT = Duration.ofSeconds(2);
 
     @Override
     public CompletionStage<Void> move(long store) {
         String address = peers.addressOf(store);
-        return address == null
-                ? CompletableFuture.completedFuture(null)
-                : transport.moveClients(address, Effects.MOVING);
+        return address == null ? CompletableFuture.completedFuture(null) : transport.moveClients(address, MOVE_TIMEOUT);
     }
 
     @Override

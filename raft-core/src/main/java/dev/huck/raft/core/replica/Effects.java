@@ -5,7 +5,6 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.core.cluster.Configuration;
 import dev.huck.raft.core.consensus.Effect;
 import dev.huck.raft.core.consensus.Event;
-import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,9 +14,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Effects implements Effect.Handler {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
-
-    /** The time that clients are given to move away from a node that has lost leadership or is stopping. */
-    static final Duration MOVING = Duration.ofSeconds(2);
 
     private final Group group;
     /** Whether this node was the leader at the last role change. */
@@ -103,7 +99,7 @@ final class Effects implements Effect.Handler {
         if (isHandedOver && leader != null) {
             isHandedOver = false;
             if (!servesAnyway() && !group.shutdown.isUnderWay()) { // A shutdown redirects the clients itself.
-                group.host.transport().moveClients(leader, MOVING);
+                group.host.transport().moveClients(leader, ClientsLeave.MOVE_TIMEOUT);
             }
         }
     }

@@ -5,6 +5,7 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.core.cluster.Limits;
 import dev.huck.raft.core.cluster.Rejection;
 import dev.huck.raft.core.consensus.Raft;
+import dev.huck.raft.core.contract.ReplicationErrors;
 import dev.huck.raft.core.contract.Request;
 import dev.huck.raft.core.entry.Origin;
 import dev.huck.raft.core.env.Environment;
@@ -55,7 +56,7 @@ final class Forwarder {
     /**
      * The reply with which a former leader reports that it did not execute a command because it had lost leadership.
      */
-    private static final byte[] CHANGED = ReplyBytes.encoded(Requests.CHANGED);
+    private static final byte[] CHANGED = ReplyBytes.encoded(ReplicationErrors.LEADER_CHANGED);
 
     private final Environment environment;
     private final Stage stage;
@@ -397,7 +398,7 @@ final class Forwarder {
         sent.remove(place);
         ended(command.request.connection(), place);
         send.accept(new Forwarding.Left(raft.storeId(), leader, link, command.request.connection()));
-        fail.accept(List.of(command.request), Requests.UNKNOWN);
+        fail.accept(List.of(command.request), ReplicationErrors.UNKNOWN);
     }
 
     void closed(Forwarding.Closed closed) {
@@ -486,7 +487,7 @@ final class Forwarder {
         isEnding = false;
         Collections.reverse(left);
         leaveToTheLog(left);
-        fail.accept(unknown, Requests.UNKNOWN);
+        fail.accept(unknown, ReplicationErrors.UNKNOWN);
         fail.accept(reads, READ_LOST);
         fail.accept(never, NEVER_TAKEN);
         Collections.reverse(again);

@@ -1,5 +1,6 @@
 package dev.huck.raft.core.replica;
 
+import dev.huck.raft.core.contract.ReplicationErrors;
 import dev.huck.raft.core.message.Forwarding.Answer;
 import dev.huck.raft.core.message.Forwarding.Expected;
 import dev.huck.raft.core.reply.ReplyBytes;
@@ -23,7 +24,7 @@ final class KeptAnswers {
     static final long MOST_BYTES = 1 << 20;
 
     private static final byte[] WAITS = {};
-    private static final byte[] LOST = ReplyBytes.encoded(Requests.UNKNOWN);
+    private static final byte[] LOST = ReplyBytes.encoded(ReplicationErrors.UNKNOWN);
 
     private final Map<Long, Kept> all = new HashMap<>();
     private long bytes;

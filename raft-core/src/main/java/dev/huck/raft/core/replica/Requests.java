@@ -14,6 +14,7 @@ import dev.huck.raft.core.consensus.Effect;
 import dev.huck.raft.core.consensus.Event;
 import dev.huck.raft.core.consensus.Raft;
 import dev.huck.raft.core.contract.ReplicatedMachine;
+import dev.huck.raft.core.contract.ReplicationErrors;
 import dev.huck.raft.core.contract.Request;
 import dev.huck.raft.core.entry.Entries;
 import dev.huck.raft.core.entry.Origin;
@@ -47,15 +48,6 @@ public final class Requests {
     private static final long COMPRESSED_TO = 64 << 20;
 
     private static final long SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    public static final String UNKNOWN =
-            "UNKNOWN the command was sent to the cluster, but its outcome is unknown: check whether it was applied"
-                    + " before retrying";
-
-    /**
-     * The error for a command that was not executed because the leader changed. A follower that receives it knows that
-     * the forwarded command may be sent again.
-     */
-    static final String CHANGED = "BUSY leadership has just changed; nothing was done, try again";
 
     private static final String STOPPING = "CLUSTERDOWN the node is stopping; nothing was done";
 
@@ -350,7 +342,7 @@ public final class Requests {
         if (late.isEmpty()) {
             return requests;
         }
-        fail(late, CHANGED);
+        fail(late, ReplicationErrors.LEADER_CHANGED);
         List<Request> rest = new ArrayList<>(requests);
         rest.removeAll(late);
         return rest;
@@ -467,7 +459,7 @@ public final class Requests {
      * exist on other nodes.
      */
     void overwritten(long from) {
-        fail(pending.overwritten(from), UNKNOWN);
+        fail(pending.overwritten(from), ReplicationErrors.UNKNOWN);
     }
 
     boolean isIdle() {
@@ -489,7 +481,7 @@ public final class Requests {
         fail(reads, "CLUSTERDOWN the node is stopping; nothing was read");
         reads = new ArrayList<>();
         pending.endTurn(); // An exception may have interrupted the last event-loop iteration.
-        fail(pending.overwritten(0), UNKNOWN);
+        fail(pending.overwritten(0), ReplicationErrors.UNKNOWN);
         fail(pending.undecided(), "CLUSTERDOWN the node is stopping; nothing was read");
     }
 
@@ -502,7 +494,7 @@ public final class Requests {
             requests.add(mine);
         }
         if (!lost.isEmpty()) {
-            fail(lost, UNKNOWN);
+            fail(lost, ReplicationErrors.UNKNOWN);
         }
         machine.apply(entries, requests);
     }
@@ -513,7 +505,7 @@ public final class Requests {
             stage.schedule(SWEEP_NANOS, () -> {
                 sweeping = false;
                 long now = environment.nanoTime();
-                fail(pending.overdueWrites(now), UNKNOWN);
+                fail(pending.overdueWrites(now), ReplicationErrors.UNKNOWN);
                 fail(
                         pending.overdueReads(now),
                         "CLUSTERDOWN leadership could not be confirmed in time; nothing was read");
@@ -544,7 +536,9 @@ public final class Requests {
                 request.willReturn();
                 returning.add(request);
             } else if (reason == Rejection.NOT_LEADER) {
-                fail(List.of(request), stopped ? STOPPING : request.term() == 0 ? notLeader() : CHANGED);
+                fail(
+                        List.of(request),
+                        stopped ? STOPPING : request.term() == 0 ? notLeader() : ReplicationErrors.LEADER_CHANGED);
             } else {
                 refused.add(request);
             }

@@ -1,13 +1,9 @@
 package dev.huck.raft.core.service;
 
-import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.contract.Replicator;
-import dev.huck.raft.core.contract.Request;
 import dev.huck.raft.core.env.Environment;
-import dev.huck.raft.core.env.Stage;
-import dev.huck.raft.core.host.Metrics;
-import dev.huck.raft.core.host.SlowLog;
+import dev.huck.raft.core.machine.DeliveryListener;
 import dev.huck.raft.core.machine.MachineState;
 import dev.huck.raft.core.machine.Receipts;
 import dev.huck.raft.core.reply.HeldReplies;
@@ -17,8 +13,6 @@ import dev.huck.raft.core.reply.ReplyGuard;
 import dev.huck.raft.core.service.Operation.Kind;
 import dev.huck.raft.core.service.Operation.State;
 import dev.huck.raft.core.session.CommandId;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,9 +27,6 @@ public final class Answers {
     private static final String NO_ROOM_FOR_WRITE =
             "UNKNOWN the command was executed, but its reply was too long to keep while waiting for a slow command;"
                     + " check its effect before retrying";
-
-    /** How often reads that wait for a newer state are checked even if nothing has changed. */
-    private static final long LOOK_NANOS = 100_000_000L;
 
     /**
      * Bytes of replies, over all connections, after which they are flushed before the turn ends: no other limit counts
@@ -53,10 +44,9 @@ public final class Answers {
 
     private final MachineState state;
     private final Replicator replicator;
-    private final Metrics metrics;
-    private final Consumer<Runnable> stage;
+    private final Consumer<Runnable> inbox;
     private final Environment environment;
-    private final Stage timers;
+    private final PendingConnections pending;
     private final Dispatcher dispatcher;
     private final Reads reads;
     private final CommandTimes times;
@@ -64,75 +54,37 @@ public final class Answers {
     private final Receipts receipts;
     private final HeldReplies<Operation> own = new HeldReplies<>(Operation::isDecided);
 
-    private final List<ReplyQueue> touched = new ArrayList<>();
-    private List<ReplyQueue> blocked = new ArrayList<>();
     private long unflushed;
     /** Bytes of replies that this turn has flushed. */
     private long flushed;
 
-    private boolean lookAgain;
-    private boolean looking;
-
     /**
-     * Creates the object.
+     * Creates the scheduler.
      *
-     * @param state the machine
-     * @param replicator takes reads back if their lease has expired
-     * @param metrics the node's
-     * @param slowLog its clients' slow commands
-     * @param stage runs tasks of other threads
-     * @param environment for the clock
-     * @param timers the machine stage
-     * @param timekeeper lets time go on
-     * @param receipts are told which replies were passed on
-     * @param options how long reads wait
-     * @param store this node's store id
+     * @param inbox runs a task in a batch of the state machine thread
+     * @param receipts is notified of the replies that need a delivery acknowledgement
      */
     Answers(
             MachineState state,
             Replicator replicator,
-            Metrics metrics,
-            SlowLog slowLog,
-            Consumer<Runnable> stage,
+            Consumer<Runnable> inbox,
             Environment environment,
-            Stage timers,
-            Timekeeper timekeeper,
-            Receipts receipts,
-            Options options,
-            long store) {
+            PendingConnections pending,
+            Dispatcher dispatcher,
+            Reads reads,
+            WaitingWrites waiting,
+            CommandTimes times,
+            Receipts receipts) {
         this.state = state;
         this.replicator = replicator;
-        this.metrics = metrics;
-        this.receipts = receipts;
-        this.times = new CommandTimes(metrics, slowLog, state, environment);
-        this.stage = stage;
-        this.timers = timers;
+        this.inbox = inbox;
         this.environment = environment;
-        this.waiting = new WaitingWrites(
-                state, replicator, stage, environment, timers, timekeeper, this::fail, this::released);
-        this.reads = new Reads(this, state, replicator, metrics, environment, timekeeper, options);
-        this.dispatcher = new Dispatcher(this, state, replicator, stage, environment, timers, options, store);
-    }
-
-    private void released(Operation write) {
-        dispatcher.released(write, !write.forward); // A forwarded one comes back when its link ends.
-    }
-
-    Dispatcher dispatcher() {
-        return dispatcher;
-    }
-
-    Reads reads() {
-        return reads;
-    }
-
-    CommandTimes times() {
-        return times;
-    }
-
-    /** The writes that wait for others. */
-    WaitingWrites waiting() {
-        return waiting;
+        this.pending = pending;
+        this.dispatcher = dispatcher;
+        this.reads = reads;
+        this.waiting = waiting;
+        this.times = times;
+        this.receipts = receipts;
     }
 
     /** Everything committed at this time is covered by this index. */
@@ -141,7 +93,7 @@ public final class Answers {
         if (own.needsMoreThan(index)) {
             replicator.refresh();
         }
-        lookAgain = true;
+        pending.requestRecheck();
     }
 
     /** The machine instance was replaced. Commands that waited may have been answered in what it was restored from. */
@@ -151,16 +103,11 @@ public final class Answers {
         waiting.restarted();
     }
 
-    /** Commands may have waited for this. */
-    void leaderChanged() {
-        lookAgain = true;
-    }
-
     /** The node is stopping: commands that still wait for a leader were never sent. */
     void stop() {
         own.release(Long.MAX_VALUE, environment.nanoTime(), this::relay);
         dispatcher.stop();
-        blocked.forEach(dispatcher::dropHeldBack);
+        pending.forEachDeferred(dispatcher::dropHeldBack);
     }
 
     /** The leader has answered, or says by an empty reply that the command waits for others. */
@@ -205,7 +152,7 @@ public final class Answers {
             try {
                 ReplyBytes.replay(reply, recorded);
             } catch (RuntimeException e) {
-                fail(
+                dispatcher.fail(
                         operation,
                         "UNKNOWN the leader's reply can't be decoded: check whether the command was applied before"
                                 + " retrying");
@@ -237,45 +184,9 @@ public final class Answers {
         return ReplyBytes.isError(reply, "NOREPLY") || ReplyBytes.isError(reply, "UNKNOWN");
     }
 
-    /** Marks a connection to be processed when the turn ends. */
+    /** Marks a connection to be processed at the end of the batch. */
     void touch(ReplyQueue replies) {
-        if (!replies.touched) {
-            replies.touched = true;
-            touched.add(replies);
-        }
-    }
-
-    /** Lets reads run once an index is applied. */
-    void ready(List<? extends Request> confirmed, long index, long term) {
-        for (Request request : confirmed) {
-            Operation read = (Operation) request;
-            if (read.state == State.WAITING) {
-                read.state = State.READY;
-                read.index = index;
-                read.term = term;
-                touch(read.replies);
-            }
-        }
-    }
-
-    /** Sets an error as an operation's answer, unless it already has one. */
-    void fail(Operation operation, String error) {
-        if (operation.state == State.WAITING || operation.state == State.READY) {
-            waiting.fails(operation);
-            dispatcher.ended(operation);
-            operation.state = State.FAILED;
-            operation.error = error;
-            if (operation.kind == Kind.WRITE && error.startsWith("CLUSTERDOWN")) {
-                metrics.add("writes_failed", 1);
-            }
-            if (operation.kind == Kind.WRITE && error.startsWith("UNKNOWN")) {
-                metrics.add("writes_failed", 1);
-                waiting.orphan(operation);
-                operation.outcomeUnknown = true;
-                operation.replies.unknownWrites++;
-            }
-            touch(operation.replies);
-        }
+        pending.touch(replies);
     }
 
     /** Ends a write whose client {@linkplain Operation#isDeserted counts as gone}, before it is given anything. */
@@ -286,7 +197,7 @@ public final class Answers {
             }
             dispatcher.dropHeldBack(write.replies);
             waiting.orphan(write);
-            fail(write, "ERR the client has left"); // It is disconnected in place of this.
+            dispatcher.fail(write, "ERR the client has left"); // It is disconnected in place of this.
         }
     }
 
@@ -318,7 +229,7 @@ public final class Answers {
         if (waiting > ReplyQueue.FLUSHED_AT || replies.awaitsSending()) {
             flush(replies);
         } else if (unflushed > MOST_UNFLUSHED) {
-            touched.forEach(this::flush);
+            pending.forEachTouched(this::flush);
         }
     }
 
@@ -354,24 +265,19 @@ public final class Answers {
         if (!own.isEmpty()) {
             own.release(state.index(), environment.nanoTime(), this::relay);
             if (!own.isEmpty()) {
-                lookLater();
+                pending.scheduleRecheck();
             }
         }
         dispatcher.settle();
-        if (moved || lookAgain) {
-            lookAgain = false;
+        if (moved || pending.isRecheckDue()) {
             reads.freshness().applied(state.index());
-            List<ReplyQueue> again = blocked;
-            blocked = new ArrayList<>();
-            for (ReplyQueue replies : again) {
-                replies.blocked = false;
-                touch(replies);
-            }
+            pending.touchDeferred();
         }
         flushed = 0;
         int done = 0;
-        while (done < touched.size() && flushed < MOST_IN_A_TURN) { // Sending commands on may touch a connection again.
-            ReplyQueue replies = touched.get(done++);
+        // Dispatching commands may touch a connection again, so the count may grow.
+        while (done < pending.touchedCount() && flushed < MOST_IN_A_TURN) {
+            ReplyQueue replies = pending.touchedAt(done++);
             long share = replies.mayGoOn() ? flushed + SHARE : flushed;
             Operation head = replies.queue.head();
             while (head != null && flushed < share && answer(replies, head)) {
@@ -394,11 +300,9 @@ public final class Answers {
                 touch(replies);
             }
         }
-        if (done < touched.size()) {
-            touched.subList(0, done).clear();
-            stage.accept(() -> {}); // Another turn.
+        if (pending.removeProcessed(done)) {
+            inbox.accept(() -> {}); // Another turn.
         } else {
-            touched.clear();
             unflushed = 0;
         }
         times.endTurn();
@@ -452,10 +356,10 @@ public final class Answers {
 
     /** The reply to an operation has been written to its connection, unless it is an orphan. */
     void written(Operation operation) {
-        Receipts.Receipt receipt = operation.receipt;
+        DeliveryListener receipt = operation.receipt;
         if (receipt != null && !operation.isOrphan) {
             receipts.expectOne();
-            operation.replies.whenSent(() -> stage.accept(() -> receipts.delivered(receipt)));
+            operation.replies.whenSent(() -> inbox.accept(receipt::delivered));
         }
     }
 
@@ -495,33 +399,12 @@ public final class Answers {
 
     private void start(Operation local) {
         local.state = State.WAITING;
-        local.start(answer -> stage.accept(() -> {
+        local.start(answer -> inbox.accept(() -> {
             if (local.state == State.WAITING) {
                 local.state = State.READY;
                 local.local = answer;
                 touch(local.replies);
             }
         }));
-    }
-
-    /** Processes a connection again when the machine has moved, and regularly. */
-    void block(ReplyQueue replies) {
-        if (!replies.blocked) {
-            replies.blocked = true;
-            blocked.add(replies);
-        }
-        lookLater();
-    }
-
-    private void lookLater() {
-        if (!looking) {
-            looking = true;
-            timers.schedule(
-                    LOOK_NANOS,
-                    () -> stage.accept(() -> {
-                        looking = false;
-                        lookAgain = true;
-                    }));
-        }
     }
 }

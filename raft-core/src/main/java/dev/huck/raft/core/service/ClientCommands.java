@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * One client, as its transport and the node's own commands see it. Takes each command that the client may send, and gives it to
  * the node's commands or to the {@link Router}. Connection's thread only, unless stated otherwise.
  */
-public final class ClientCommands implements Session, RemoteClient, ConnectionView {
+public final class ClientCommands implements Session, RemoteClient, ConnectionView, Connections.RegisteredClient {
     private final ClientConnection connection;
     private final ClientContext context;
     private final Replicator replicator;
@@ -43,6 +43,9 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
     private final boolean isCounted;
     private final Pipeline pipeline;
     private final Router router;
+
+    /** The subscriptions of this connection; null until its first subscription. State machine thread only. */
+    private @Nullable PushedReplies pushed;
 
     private int taken;
     /** Whether the connection was told to get more than replies. */
@@ -57,8 +60,8 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
                 machines,
                 0,
                 true,
-                new Visitor(machines.door(), connection.remote(), connection::description));
-        machines.connections().arrived(this);
+                new Visitor(context.door(), connection.remote(), connection::description));
+        context.connections().arrived(this);
     }
 
     /**
@@ -90,7 +93,8 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
         this.flow = new Flow(connection, context.budget());
         this.replies =
                 new ReplyQueue(connection, flow, context.counters().numbers.incrementAndGet(), term);
-        this.pipeline = new Pipeline(connection, context, machines, flow, replies);
+        this.pipeline =
+                new Pipeline(connection, replicator, machines, flow, replies, context.metrics(), context.clock());
         this.caller = new ConnectionCaller(connection, replies, machines, context, visitor);
         this.router = new Router(connection, context, machines, replies, pipeline, caller);
         this.isCounted = isCounted;
@@ -118,62 +122,70 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
             return;
         }
         taken++;
-        String refusal = refusal(command);
+        CommandLookup lookup = context.commands().lookUp(command);
+        String refusal = refusal(command, lookup);
         if (refusal != null) {
-            refuse(command, refusal);
+            refuse(command, lookup, refusal);
             return;
         }
         // Commands of administrators may have passwords in them.
-        if (machines.audience().isMonitored() && replies.term == 0 && isCounted && !hasFlag(command, "admin")) {
-            machines.audience()
+        if (context.audience().isMonitored() && replies.term == 0 && isCounted && !lookup.hasFlag("admin")) {
+            context.audience()
                     .monitor(MonitorLine.of(
                             command,
                             database(),
                             connection.remote(),
                             context.wallClock().getAsLong()));
         }
-        if (mayListenInResp2() && subscribes() && changes.get() == 0 && !hasFlag(command, "while_subscribed")) {
+        if (mayListenInResp2() && subscribes() && changes.get() == 0 && !lookup.hasFlag("while_subscribed")) {
             error("ERR Can't execute '" + command.name() + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT /"
                     + " RESET are allowed in this context");
-        } else if (!isTaken(command, wanted) && !context.commands().submit(this, command)) {
+        } else if (!lookup.isFound() || !submitToNode(command, lookup, wanted)) {
             router.route(command, wanted);
         }
     }
 
-    /** Gives the machine a command of the node's, if it wants that for a transaction of this connection. */
-    private boolean isTaken(Command command, ReadOptions wanted) {
-        if (caller.attachment() == null
-                || (!context.commands().has(command) && context.commands().spec(command) == null)) {
-            return false;
-        }
+    /**
+     * Handles a command of the node or its transport. The state machine gets the command instead if it queues the command in this
+     * connection's transaction.
+     *
+     * @return false if the command was not handled
+     */
+    private boolean submitToNode(Command command, CommandLookup lookup, ReadOptions wanted) {
         try {
-            if (!machineTakes(command)) {
-                return false;
+            if (caller.attachment() != null && machineTakes(command, lookup)) {
+                router.route(command, wanted);
+                return true;
             }
-            router.route(command, wanted);
         } catch (CommandException e) {
             error(Faults.message(e));
+            return true;
         }
-        return true;
+        return lookup.isBuiltIn() && context.commands().submit(this, command);
     }
 
     /** Whether the machine takes or rejects it. */
     @Override
     public boolean collects(Command command) {
+        return caller.attachment() != null
+                && collects(command, context.commands().lookUp(command));
+    }
+
+    private boolean collects(Command command, CommandLookup lookup) {
         try {
-            return caller.attachment() != null && machineTakes(command);
+            return caller.attachment() != null && machineTakes(command, lookup);
         } catch (CommandException e) {
             return true;
         }
     }
 
-    private boolean machineTakes(Command command) {
-        return !hasFlag(command, "never_queued") && machines.machine().takes(caller, command);
+    private boolean machineTakes(Command command, CommandLookup lookup) {
+        return !lookup.hasFlag("never_queued") && context.machine().takes(caller, command);
     }
 
     @Override
     public boolean select(int database) {
-        boolean exists = database >= 0 && database < machines.machine().databases();
+        boolean exists = database >= 0 && database < context.machine().databases();
         if (exists) {
             caller.select(database);
         }
@@ -185,11 +197,11 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
         return caller.selected();
     }
 
-    private void refuse(Command command, String refusal) {
-        machines.machine().refused(caller);
-        if (!context.commands().has(command) && context.commands().spec(command) == null) {
-            boolean isDeclared = machines.machine().commands().contains(command.name());
-            if (!isDeclared && isLoggedIn() && !knows(command)) {
+    private void refuse(Command command, CommandLookup lookup, String refusal) {
+        context.machine().refused(caller);
+        if (!lookup.isFound()) {
+            boolean isDeclared = context.machine().commands().contains(command.name());
+            if (!isDeclared && isLoggedIn() && !router.isTaken(command)) {
                 error(Faults.message(CommandException.unknown(command)));
                 return;
             }
@@ -197,15 +209,13 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
         error(refusal);
     }
 
-    /** Whether a command is the node's, and has a flag. */
-    private boolean hasFlag(Command command, String flag) {
-        CommandSpec spec = context.commands().spec(command);
-        return spec != null && spec.flags().contains(flag);
-    }
-
     @Override
     public @Nullable String refusal(Command command) {
-        return caller.refusal(command, () -> collects(command));
+        return refusal(command, context.commands().lookUp(command));
+    }
+
+    private @Nullable String refusal(Command command, CommandLookup lookup) {
+        return caller.refusal(command, lookup, () -> collects(command, lookup));
     }
 
     @Override
@@ -232,13 +242,10 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
         return error;
     }
 
-    /**
-     * The users have changed: a client whose user is gone is disconnected, and so is one that listens to what it may no longer
-     * hear. Machine stage.
-     */
-    void recheck() {
+    @Override
+    public void recheck() {
         Visitor visitor = caller.visitor();
-        if (visitor != null && (visitor.isExpelled() || (replies.pushed != null && !replies.pushed.isFor(visitor)))) {
+        if (visitor != null && (visitor.isExpelled() || (pushed != null && !pushed.isFor(visitor)))) {
             replies.abort();
         }
     }
@@ -259,19 +266,20 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
     /** Asks the machine itself only about what it does not declare: it may take the question for the command. */
     @Override
     public boolean knows(Command command) {
-        return context.commands().has(command)
-                || machines.machine().commands().contains(command.name())
+        return context.commands().lookUp(command).isBuiltIn()
+                || context.machine().commands().contains(command.name())
                 || router.isTaken(command);
     }
 
     @Override
     public boolean writes(Command command) {
-        CommandSpec spec = context.commands().spec(command);
-        if (spec == null && !context.commands().has(command)) {
-            spec = machines.machine().commands().spec(command);
+        CommandLookup lookup = context.commands().lookUp(command);
+        CommandSpec spec = lookup.spec();
+        if (!lookup.isFound()) {
+            spec = context.machine().commands().spec(command);
         }
         if (spec == null) {
-            return machines.machine().commands().specs().isEmpty();
+            return context.machine().commands().specs().isEmpty();
         }
         return spec.flags().contains("write") || spec.flags().contains("may_replicate");
     }
@@ -303,8 +311,7 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
         caller.reset();
         if (listens) {
             listens = false;
-            pipeline.enqueueAnyway(
-                    Operation.local(replies, sink -> machines.pushed(replies).end()));
+            pipeline.enqueueAnyway(Operation.local(replies, sink -> pushed().end()));
         }
     }
 
@@ -316,7 +323,7 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
      */
     public void submitInSession(Command command) {
         Command carried = SessionTag.carried(command);
-        if (context.commands().has(carried)) {
+        if (context.commands().lookUp(carried).isBuiltIn()) {
             throw new CommandException(
                     "ERR this command is answered by the node itself: send it outside of the session");
         }
@@ -373,12 +380,28 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
         changes.incrementAndGet();
         boolean taken = pipeline.enqueue(
                 Operation.local(replies, sink -> {
-                    task.accept(machines.pushed(replies), sink);
+                    task.accept(pushed(), sink);
                     changes.decrementAndGet();
                 }),
                 command);
         if (!taken) {
             changes.decrementAndGet();
+        }
+    }
+
+    /** Returns the subscriptions of this connection. State machine thread only. */
+    private PushedReplies pushed() {
+        if (pushed == null) {
+            pushed = new PushedReplies(
+                    replies, machines::push, context.audience().subscriptions(), context.budget());
+        }
+        return pushed;
+    }
+
+    /** Ends all subscriptions of this connection. State machine thread only. */
+    private void unsubscribe() {
+        if (pushed != null) {
+            pushed.end();
         }
     }
 
@@ -504,8 +527,8 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
             pipeline.close();
             caller.attach(null);
             leaveWaiting();
-            machines.connections().left(this);
-            machines.unsubscribe(replies);
+            context.connections().left(this);
+            machines.execute(this::unsubscribe);
             if (isCounted) {
                 context.counters().connected.decrementAndGet();
             }
@@ -521,6 +544,11 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
     /** The highest index that replies have reflected, including replies that are not sent yet. Machine stage. */
     public long highestIndexWritten() {
         return replies.highestIndexShown;
+    }
+
+    /** Returns the objects that all connections of the node share. */
+    public ClientContext context() {
+        return context;
     }
 
     /** The machine and its stage. */

@@ -162,7 +162,7 @@ final class ConnectionCaller implements Caller {
     @Override
     public @Nullable String refusal(Command command) {
         isKnown = true;
-        return refusal(command, () -> true);
+        return visitor == null || visitor.mayAll() ? null : refusal(command, commands.lookUp(command), () -> true);
     }
 
     /**
@@ -171,26 +171,28 @@ final class ConnectionCaller implements Caller {
      * @param isCarried whether it belongs to a transaction; asked only if it is refused
      */
     @Nullable
-    String refusal(Command command, BooleanSupplier isCarried) {
+    String refusal(Command command, CommandLookup lookup, BooleanSupplier isCarried) {
         Visitor who = visitor;
         if (who == null || who.mayAll()) {
             return null;
         }
-        String refusal = refusal(command, who, isCarried);
+        String refusal = refusal(command, lookup, who, isCarried);
         if (refusal != null || !SessionTag.isOn(command)) {
             return refusal;
         }
         Command carried = SessionTag.carried(command);
-        return commands.has(carried) ? null : refusal(carried, who, isCarried); // The node's own can't be carried.
+        CommandLookup inner = commands.lookUp(carried);
+        // A session can't carry a built-in command, so the node refuses that command anyway.
+        return inner.isBuiltIn() ? null : refusal(carried, inner, who, isCarried);
     }
 
-    private @Nullable String refusal(Command command, Visitor who, BooleanSupplier isCarried) {
-        CommandSpec spec = commands.spec(command);
+    private @Nullable String refusal(Command command, CommandLookup lookup, Visitor who, BooleanSupplier isCarried) {
+        CommandSpec spec = lookup.spec();
         if (spec == null) {
-            if (commands.has(command)) {
+            if (lookup.isBuiltIn()) {
                 return null; // The node refuses it, as it has no such subcommand.
             }
-            spec = machines.machine().commands().spec(command);
+            spec = context.machine().commands().spec(command);
         }
         if (spec != null && !spec.arity().accepts(command.count())) {
             return invalid(spec, command);

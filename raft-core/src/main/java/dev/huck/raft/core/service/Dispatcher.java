@@ -11,6 +11,7 @@ import dev.huck.raft.core.entry.CommandReader;
 import dev.huck.raft.core.entry.SessionTag;
 import dev.huck.raft.core.env.Environment;
 import dev.huck.raft.core.env.Stage;
+import dev.huck.raft.core.host.Metrics;
 import dev.huck.raft.core.machine.HashSlot;
 import dev.huck.raft.core.machine.MachineState;
 import dev.huck.raft.core.service.Operation.Kind;
@@ -35,7 +36,9 @@ final class Dispatcher implements ForwardedWrites.Outcome {
 
     private static final String STOPPING = "CLUSTERDOWN the node is stopping; nothing was done";
 
-    private final Answers answers;
+    private final PendingConnections pending;
+    private final WaitingWrites waiting;
+    private final Metrics metrics;
     private final MachineState state;
     private final Replicator replicator;
     private final Consumer<Runnable> stage;
@@ -50,7 +53,6 @@ final class Dispatcher implements ForwardedWrites.Outcome {
     /**
      * Creates the object.
      *
-     * @param answers takes the errors of operations that can't be sent
      * @param state the machine
      * @param replicator takes the operations
      * @param stage runs tasks of other threads
@@ -60,7 +62,9 @@ final class Dispatcher implements ForwardedWrites.Outcome {
      * @param store this node's store id
      */
     Dispatcher(
-            Answers answers,
+            PendingConnections pending,
+            WaitingWrites waiting,
+            Metrics metrics,
             MachineState state,
             Replicator replicator,
             Consumer<Runnable> stage,
@@ -68,7 +72,9 @@ final class Dispatcher implements ForwardedWrites.Outcome {
             Stage timers,
             Options options,
             long store) {
-        this.answers = answers;
+        this.pending = pending;
+        this.waiting = waiting;
+        this.metrics = metrics;
         this.state = state;
         this.replicator = replicator;
         this.stage = stage;
@@ -104,11 +110,11 @@ final class Dispatcher implements ForwardedWrites.Outcome {
         while (!replies.departing.isEmpty() && !replies.isHeldBack()) {
             Operation next = replies.departing.getFirst();
             if (next.holdsBack && next.state == State.WAITING && !next.isSent && replies.isClosed()) {
-                answers.fail(next, STOPPING); // Nobody would take what it waits for.
+                fail(next, STOPPING); // Nobody would take what it waits for.
             }
             if (next.state == State.WAITING && next.kind != Kind.LOCAL && !next.isSent) {
                 if (waitsForLeader(next)) {
-                    answers.block(replies);
+                    pending.defer(replies);
                     break;
                 }
                 boolean read = next.kind == Kind.READ;
@@ -170,7 +176,7 @@ final class Dispatcher implements ForwardedWrites.Outcome {
             forwarded.ended(operation);
             operation.origin = null;
             if (operation.isReleased) {
-                answers.waiting().startsAgain(operation);
+                waiting.startsAgain(operation);
                 operation.isTaken = false; // It may have waited for hours, but not for a leader.
             }
             if (operation.kind == Kind.WRITE && !operation.isTaken) {
@@ -201,7 +207,7 @@ final class Dispatcher implements ForwardedWrites.Outcome {
                 }
             }
             replies.departed(operations.size()); // These were answered meanwhile.
-            answers.touch(replies);
+            pending.touch(replies);
         });
     }
 
@@ -213,7 +219,7 @@ final class Dispatcher implements ForwardedWrites.Outcome {
      */
     void released(Operation write, boolean isBack) {
         if (redirect != Redirect.FORWARD || !write.replies.waitsForLeaders()) {
-            answers.fail(write, WaitingWrites.RELEASED);
+            fail(write, WaitingWrites.RELEASED);
             return;
         }
         write.isReleased = true;
@@ -225,8 +231,7 @@ final class Dispatcher implements ForwardedWrites.Outcome {
 
     /** The engine has not executed an operation. If another node leads, its client is told so as it understands it. */
     void refused(Operation operation, String error) {
-        answers.fail(
-                operation, error.startsWith(TRY) ? moved(operation.command, error.substring(TRY.length())) : error);
+        fail(operation, error.startsWith(TRY) ? moved(operation.command, error.substring(TRY.length())) : error);
     }
 
     private String moved(@Nullable Command command, String leader) {
@@ -256,7 +261,7 @@ final class Dispatcher implements ForwardedWrites.Outcome {
 
     /** What a client has sent after a command that waits is not executed if it leaves. */
     void dropHeldBack(ReplyQueue replies) {
-        replies.departing.stream().filter(each -> !each.isSent).toList().forEach(each -> answers.fail(each, STOPPING));
+        replies.departing.stream().filter(each -> !each.isSent).toList().forEach(each -> fail(each, STOPPING));
     }
 
     // ---- what became of forwarded writes
@@ -297,9 +302,25 @@ final class Dispatcher implements ForwardedWrites.Outcome {
         }
     }
 
+    /** Sets an error as an operation's answer, unless it already has one. */
     @Override
     public void fail(Operation operation, String error) {
-        answers.fail(operation, error);
+        if (operation.state == State.WAITING || operation.state == State.READY) {
+            waiting.fails(operation);
+            ended(operation);
+            operation.state = State.FAILED;
+            operation.error = error;
+            if (operation.kind == Kind.WRITE && error.startsWith("CLUSTERDOWN")) {
+                metrics.add("writes_failed", 1);
+            }
+            if (operation.kind == Kind.WRITE && error.startsWith("UNKNOWN")) {
+                metrics.add("writes_failed", 1);
+                waiting.orphan(operation);
+                operation.outcomeUnknown = true;
+                operation.replies.unknownWrites++;
+            }
+            pending.touch(operation.replies);
+        }
     }
 
     /** The node is stopping. */

@@ -13,18 +13,20 @@ import dev.huck.raft.core.machine.EngineCommands;
 import dev.huck.raft.core.machine.MachineFault;
 import dev.huck.raft.core.machine.MachineState;
 import dev.huck.raft.core.machine.Rebuild;
+import dev.huck.raft.core.machine.StateListener;
 import org.jspecify.annotations.Nullable;
 
 /** Applies committed entries: has their commands run, in order and with the entry's time and seed. Machine stage only. */
 final class EntryRunner {
     private final MachineState state;
     private final Writes writes;
-    private final Answers answers;
+    private final Dispatcher dispatcher;
+    private final WaitingWrites waiting;
     private final CommandTimes times;
     private final Wakeups wakeups;
     private final Rebuild rebuild;
     private final Metrics metrics;
-    private final Runnable changed;
+    private final StateListener listener;
     private final CommandContext context;
     private final CommandWatch watch = new CommandWatch();
 
@@ -33,28 +35,30 @@ final class EntryRunner {
      *
      * @param context for all commands
      * @param writes runs them
-     * @param answers takes errors
      * @param wakeups does what they lead to
      * @param rebuild is told of failures
-     * @param changed called when the state has changed
+     * @param listener is notified when the state has changed
      */
     EntryRunner(
             MachineState state,
             CommandContext context,
             Writes writes,
-            Answers answers,
+            Dispatcher dispatcher,
+            WaitingWrites waiting,
+            CommandTimes times,
             Wakeups wakeups,
             Rebuild rebuild,
             Metrics metrics,
-            Runnable changed) {
+            StateListener listener) {
         this.state = state;
         this.writes = writes;
-        this.answers = answers;
-        this.times = answers.times();
+        this.dispatcher = dispatcher;
+        this.waiting = waiting;
+        this.times = times;
         this.wakeups = wakeups;
         this.rebuild = rebuild;
         this.metrics = metrics;
-        this.changed = changed;
+        this.listener = listener;
         this.context = context;
     }
 
@@ -68,22 +72,22 @@ final class EntryRunner {
             outcomeUnknown(operations, entry.index());
             // Tell the core again what was applied: an outdated notice of a restart may have set it back.
             if (state.suspect() == null && entry.index() <= state.index()) {
-                changed.run();
+                listener.changed();
             }
             return;
         }
         if (entry.term() != state.term()) {
             // Another node leads, and does not know whose clients are still there.
-            answers.waiting().releaseAll(entry.index(), entry.term());
+            waiting.releaseAll(entry.index(), entry.term());
         }
         try {
             switch (type(entry)) {
                 case Entries.NOOP -> applied(entry, Entries.stamp(entry.payload()));
                 case Entries.CONFIGURATION -> {
                     configured(Entries.configuration(entry.index(), entry.payload()));
-                    answers.dispatcher().configured();
+                    dispatcher.configured();
                     if (!state.allWait() && !state.waiting().isEmpty()) {
-                        answers.waiting().releaseAsOneIsOlder(entry.index()); // Their patience would never end.
+                        waiting.releaseAsOneIsOlder(entry.index()); // Their patience would never end.
                     }
                     applied(entry, Entries.stamp(entry.payload()));
                 }
@@ -140,7 +144,7 @@ final class EntryRunner {
             context.moveTo(count);
             Operation operation =
                     operations == null || count >= operations.length ? null : (Operation) operations[count];
-            operation = operation == null ? answers.dispatcher().find(calls) : operation;
+            operation = operation == null ? dispatcher.find(calls) : operation;
             if (operation == null || !writes.answer(operation, calls, context)) {
                 writes.run(calls, context);
                 times.pause();
@@ -178,10 +182,10 @@ final class EntryRunner {
     private void applied(LogEntry entry, long nanos) {
         state.applied(entry.index(), entry.term(), nanos);
         state.digest().applied(entry);
-        changed.run();
+        listener.changed();
         rebuild.applied(entry.index());
         wakeups.applied(entry.index());
-        answers.waiting().sweepLater();
+        waiting.sweepLater();
     }
 
     private void outcomeUnknown(@Nullable Request @Nullable [] operations, long index) {
@@ -190,7 +194,7 @@ final class EntryRunner {
         }
         for (Request operation : operations) {
             if (operation != null) {
-                answers.fail(
+                dispatcher.fail(
                         (Operation) operation,
                         "UNKNOWN the command is committed at index " + index + ", but this node's machine failed before"
                                 + " its result was known; check whether it was applied before retrying");

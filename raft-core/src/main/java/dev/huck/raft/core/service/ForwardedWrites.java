@@ -92,7 +92,7 @@ final class ForwardedWrites {
                 && command != null
                 && (EngineCommands.isPublish(command)
                         || EngineCommands.isUsers(command)
-                        || command.name().equals(NodeCommands.CONFIG_SET));
+                        || command.name().equals(EngineCommands.CONFIG_SET));
     }
 
     /** A command is answered, or comes back. */

@@ -1,13 +1,13 @@
 package dev.huck.raft.core.service;
 
 import dev.huck.raft.api.Answer;
-import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.core.machine.InternalClient;
 import dev.huck.raft.core.reply.Faults;
 import dev.huck.raft.core.reply.ResultReply;
 import dev.huck.raft.core.service.ClientCommands.OneReplyEach;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A client in the node's process: a connection that returns replies as values. Sending threads take turns under a lock.
  * Futures are completed outside of it, as their callbacks may send again.
  */
-public final class LocalClient implements Client {
+public final class LocalClient implements InternalClient {
     private static final Answer BUSY =
             refusal("BUSY too many commands of this client are in progress; nothing was done, try again");
     private static final Answer CLOSED = refusal("CLUSTERDOWN the client or its node is closed; nothing was done");
@@ -57,7 +57,7 @@ public final class LocalClient implements Client {
      * @param remote that one's address
      */
     public LocalClient(ClientContext context, MachineRunner machines, String remote) {
-        this(context, machines, remote, true, new Visitor(machines.door(), remote, () -> "addr=" + remote));
+        this(context, machines, remote, true, new Visitor(context.door(), remote, () -> "addr=" + remote));
     }
 
     LocalClient(
@@ -70,9 +70,9 @@ public final class LocalClient implements Client {
         this.isGuest = visitor != null;
         this.commands = new ClientCommands(new Connection(), context, machines, 0, isCounted, visitor);
         if (visitor != null) {
-            machines.connections().arrived(commands);
+            context.connections().arrived(commands);
         }
-        machines.connections().opened(this);
+        context.connections().opened(this, commands);
     }
 
     /** For the engine's own commands; it does not count as a client. */
@@ -119,11 +119,8 @@ public final class LocalClient implements Client {
         return Answer.of(new Result.Error(message));
     }
 
-    ClientCommands commands() {
-        return commands;
-    }
-
-    boolean isClosed() {
+    @Override
+    public boolean isClosed() {
         return closed;
     }
 
@@ -165,8 +162,8 @@ public final class LocalClient implements Client {
         });
     }
 
-    /** Sends a command of the engine's own, which clients can't send. */
-    CompletionStage<Answer> write(Command command) {
+    @Override
+    public CompletionStage<Answer> write(Command command) {
         return submit(() -> commands.write(command));
     }
 
@@ -211,7 +208,7 @@ public final class LocalClient implements Client {
             left = List.copyOf(waiting);
             waiting.clear();
         }
-        commands.machines().connections().closed(this);
+        commands.context().connections().closed(this);
         left.forEach(each -> each.complete(LEFT));
     }
 

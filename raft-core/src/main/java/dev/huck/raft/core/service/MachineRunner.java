@@ -1,15 +1,15 @@
 package dev.huck.raft.core.service;
 
 import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.HuckException;
-import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.api.VersionRange;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.contract.Mail;
 import dev.huck.raft.core.contract.RemoteClient;
 import dev.huck.raft.core.contract.RemoteConnection;
@@ -19,11 +19,15 @@ import dev.huck.raft.core.contract.Request;
 import dev.huck.raft.core.env.Environment;
 import dev.huck.raft.core.env.Mailbox;
 import dev.huck.raft.core.env.Stage;
+import dev.huck.raft.core.host.HeapWatch;
+import dev.huck.raft.core.host.Metrics;
+import dev.huck.raft.core.host.SlowLog;
 import dev.huck.raft.core.machine.Agreement;
 import dev.huck.raft.core.machine.Audience;
 import dev.huck.raft.core.machine.CommandRunner;
 import dev.huck.raft.core.machine.EngineCommands;
 import dev.huck.raft.core.machine.HeapGuard;
+import dev.huck.raft.core.machine.InternalClient;
 import dev.huck.raft.core.machine.MachineState;
 import dev.huck.raft.core.machine.Permissions;
 import dev.huck.raft.core.machine.Proposals;
@@ -32,20 +36,20 @@ import dev.huck.raft.core.machine.Rebuild;
 import dev.huck.raft.core.machine.Receipts;
 import dev.huck.raft.core.machine.ReplicatedPass;
 import dev.huck.raft.core.machine.SnapshotTaker;
+import dev.huck.raft.core.machine.StateListener;
 import dev.huck.raft.core.machine.Subscriptions;
 import dev.huck.raft.core.message.Comparison;
-import dev.huck.raft.core.session.Clients;
 import dev.huck.raft.core.session.CommandId;
 import dev.huck.raft.core.storage.SnapshotFiles;
 import dev.huck.raft.core.users.Door;
 import dev.huck.raft.core.users.KnownUsers;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,21 +73,21 @@ public final class MachineRunner implements ReplicatedMachine {
     /** A separate stage from other files, as saving a large state takes long. */
     private final Stage savingStage;
 
-    private final ClientContext shared;
     private final Replicator replicator;
     private final Options options;
 
     private final Audience audience;
     private final Door door;
-    private final KnownUsers users = new KnownUsers();
-    private final Connections connections = new Connections();
+    private final KnownUsers users;
+    private final ConnectedClients clients;
+    private final PendingConnections pending;
+    private final Metrics metrics;
     /** The last entry that the node had before its start. */
     private long loggedBefore = Long.MAX_VALUE;
     /** Whether that is applied. */
     private boolean isSettled;
 
     private final Timekeeper timekeeper;
-    private final Preparations preparations;
     private final Rebuild rebuild;
     private final EntryRunner entries;
     private final PutBacks putBacks;
@@ -97,73 +101,100 @@ public final class MachineRunner implements ReplicatedMachine {
     private volatile int versionInUse;
 
     /**
-     * Creates the stage, with an empty machine.
+     * The objects that the state machine thread shares with the rest of the node.
      *
-     * @param env the node's environment
-     * @param machines creates new machine instances
-     * @param files the node's snapshots
-     * @param shared what all connections share
-     * @param options the default consistency of reads, and how long they wait
-     * @param mail sends messages to other members, with whose machines this one is compared
+     * @param replicator receives the commands that need the log or the leader
+     * @param mail sends state digests to the other members
+     * @param heap reports when the heap is nearly full; null if the heap can't be measured
+     * @param metrics the node's metrics
+     * @param slowLog records slow commands
+     * @param users the users against which clients are authenticated; updated when an entry changes them
+     * @param door authenticates clients, and logs the commands that are denied in scripts
+     * @param audience this node's subscribers
+     * @param nodeCommands returns the description of a command of the node or its transport; null for any other command
      */
-    public MachineRunner(
+    record Dependencies(
+            Replicator replicator,
+            Mail mail,
+            @Nullable HeapWatch heap,
+            Metrics metrics,
+            SlowLog slowLog,
+            KnownUsers users,
+            Door door,
+            Audience audience,
+            Function<Command, @Nullable CommandSpec> nodeCommands) {}
+
+    /** Creates the state machine thread and the snapshot thread. The state stays empty until {@link #boot} is called. */
+    MachineRunner(
             Environment env,
-            Supplier<? extends Machine> machines,
-            SnapshotFiles files,
-            ClientContext shared,
             Options options,
-            Mail mail) {
+            MachineState state,
+            SnapshotFiles files,
+            Dependencies shared,
+            ConnectedClients clients) {
         this.savingStage = env.stage("snapshots");
         this.stage = env.stage("machine");
         this.inbox = new Mailbox<>(stage, TASKS_A_TURN, this::turn);
-        this.audience = new Audience(inbox::post);
-        Subscriptions subscriptions = audience.subscriptions();
-        this.shared = shared;
+        this.options = options;
+        this.state = state;
+        this.clients = clients;
         this.replicator = shared.replicator();
-        this.state = new MachineState(machines, files, this::now, env::wallNanos);
-        this.door = new Door(options.password(), users::get, env::nanoTime, env::wallNanos);
+        this.metrics = shared.metrics();
+        this.users = shared.users();
+        this.door = shared.door();
+        this.audience = shared.audience();
         this.snapshots = new SnapshotTaker(state, files, savingStage, replicator);
+        this.timekeeper =
+                new Timekeeper(env, stage, inbox::post, state, replicator, options.forward(), clients::openInternal);
+        state.proposeTo(new Proposals(stage, state, clients::openInternal)::add);
+        this.receipts = new Receipts(stage, env::nanoTime, clients::openForwarding);
+        this.putBacks = new PutBacks(stage, clients::openForwarding);
+
+        this.pending = new PendingConnections(inbox::post, stage);
+        CommandTimes times = new CommandTimes(metrics, shared.slowLog(), state, env);
+        WaitingWrites waiting = new WaitingWrites(
+                state, replicator, inbox::post, env, stage, timekeeper, this::failBlocked, this::released);
+        this.dispatcher = new Dispatcher(
+                pending,
+                waiting,
+                metrics,
+                state,
+                replicator,
+                inbox::post,
+                env,
+                stage,
+                options,
+                shared.mail().self());
+        Reads reads = new Reads(pending, state, replicator, metrics, times, env, timekeeper, options);
+        this.answers =
+                new Answers(state, replicator, inbox::post, env, pending, dispatcher, reads, waiting, times, receipts);
+
+        Subscriptions subscriptions = audience.subscriptions();
         ReplicatedPass pass = new ReplicatedPass();
         CommandRunner commands = new CommandRunner(
                 state,
                 pass,
                 message -> subscriptions.count(message.channel(), message.isSharded()),
-                new Permissions(state, shared.commands()::spec, door));
-        this.timekeeper = new Timekeeper(
-                env,
-                stage,
-                inbox::post,
-                state,
-                replicator,
-                options.forward(),
-                () -> LocalClient.ofEngine(shared, this));
-        state.proposeTo(new Proposals(stage, state, () -> LocalClient.ofEngine(shared, this))::add);
-        this.receipts = new Receipts(stage, env::nanoTime, () -> LocalClient.toLeader(shared, this));
-        this.answers = new Answers(
-                state,
-                replicator,
-                shared.metrics(),
-                shared.counters().slowLog,
-                inbox::post,
-                env,
-                stage,
-                timekeeper,
-                receipts,
-                options,
-                mail.self());
-        this.dispatcher = answers.dispatcher();
-        this.preparations = new Preparations(env, shared, this);
-        this.putBacks = new PutBacks(stage, () -> LocalClient.toLeader(shared, this));
-        Writes writes = new Writes(commands, answers, putBacks, receipts);
-        Wakeups wakeups = new Wakeups(state, writes, answers.waiting(), subscriptions);
-        this.rebuild = new Rebuild(stage, inbox::post, state, pass, replicator, this::changed, this::replaced);
+                new Permissions(state, shared.nodeCommands(), door));
+        Writes writes = new Writes(commands, answers, reads, dispatcher, waiting, times, putBacks, receipts);
+        Wakeups wakeups = new Wakeups(state, writes, waiting, subscriptions);
+        StateListener listener = new StateChangeHandler();
+        this.rebuild = new Rebuild(stage, inbox::post, state, pass, replicator, listener);
         this.entries = new EntryRunner(
-                state, commands.newContext(), writes, answers, wakeups, rebuild, shared.metrics(), this::changed);
+                state, commands.newContext(), writes, dispatcher, waiting, times, wakeups, rebuild, metrics, listener);
+        Mail mail = shared.mail();
         this.agreement = new Agreement(mail, stage, inbox::post, state, env::wallNanos, rebuild::found);
-        this.options = options;
         // An engine that neither redirects nor forwards writes proposes them on every node.
         this.heap = new HeapGuard(
                 shared.heap(), state, () -> replicator.leads() || (options.forward() && !replicator.forwards()));
+    }
+
+    private void failBlocked(Operation write, String error) {
+        dispatcher.fail(write, error);
+    }
+
+    private void released(Operation write) {
+        dispatcher.released(write, !write.forward); // A forwarded write is returned when its link to the leader closes.
     }
 
     /**
@@ -224,18 +255,9 @@ public final class MachineRunner implements ReplicatedMachine {
         entries.watch().look(now);
     }
 
-    /** @return the current instance, for routing passes. Thread-safe */
-    public Machine machine() {
-        return state.machine();
-    }
-
-    private long now() {
+    /** Returns the time that a command would get if this node wrote it to the log now; see {@link Timekeeper#now}. */
+    long now() {
         return timekeeper.now();
-    }
-
-    /** @return a number that changes whenever the instance is replaced. Thread-safe */
-    int epoch() {
-        return state.epoch();
     }
 
     @Override
@@ -263,19 +285,9 @@ public final class MachineRunner implements ReplicatedMachine {
         line.accept("raft_waiting_command_bytes", state.waiting().bytes());
     }
 
-    /** How many of this node's clients wait for others. Machine stage. */
-    public long blockedClients() {
-        return connections.blocked();
-    }
-
     /** The version of the machine's commands in use; 0 if this node does not know yet. Thread-safe. */
     int versionInUse() {
         return versionInUse;
-    }
-
-    /** What is replicated about clients. Machine stage. */
-    public Clients clients() {
-        return state.clients();
     }
 
     /**
@@ -304,7 +316,7 @@ public final class MachineRunner implements ReplicatedMachine {
     @Override
     public void leads(@Nullable String leader) {
         inbox.post(() -> {
-            answers.leaderChanged();
+            pending.requestRecheck();
             audience.leads(leader);
         });
     }
@@ -312,12 +324,6 @@ public final class MachineRunner implements ReplicatedMachine {
     @Override
     public void relayed(Request operation, long index, byte[] reply) {
         inbox.post(() -> answers.relayed((Operation) operation, index, reply));
-    }
-
-    /** Finds out which command is executed in place of another, and executes it. Connection's thread. */
-    Preparations.Execution prepare(
-            ReplyQueue replies, ConnectionCaller caller, Callable<Command> work, ReadOptions wanted) {
-        return preparations.of(replies, caller, work, wanted);
     }
 
     Consistency nodeDefault() {
@@ -335,7 +341,7 @@ public final class MachineRunner implements ReplicatedMachine {
 
     @Override
     public void readReady(List<? extends Request> reads, long index, long term) {
-        inbox.post(() -> answers.ready(reads, index, term));
+        inbox.post(() -> pending.markReady(reads, index, term));
     }
 
     @Override
@@ -374,42 +380,19 @@ public final class MachineRunner implements ReplicatedMachine {
         return state.allWait();
     }
 
-    /** The subscribers on this node. Thread-safe. */
-    public Audience audience() {
-        return audience;
+    /** Runs a task in a batch of the state machine thread. Thread-safe. */
+    void execute(Runnable task) {
+        inbox.post(task);
     }
 
-    /** What a connection gets besides replies. Machine stage. */
-    PushedReplies pushed(ReplyQueue replies) {
-        PushedReplies pushed = replies.pushed;
-        if (pushed == null) {
-            pushed = new PushedReplies(replies, answers, audience.subscriptions(), shared.budget());
-            replies.pushed = pushed;
-        }
-        return pushed;
-    }
-
-    /** From now on, the connection gets only replies. */
-    void unsubscribe(ReplyQueue replies) {
-        inbox.post(() -> {
-            if (replies.pushed != null) {
-                replies.pushed.end();
-            }
-        });
-    }
-
-    /** Lets clients in. Thread-safe. */
-    public Door door() {
-        return door;
-    }
-
-    Connections connections() {
-        return connections;
+    /** Sends a connection a message that is not a reply, such as a pub/sub message. State machine thread only. */
+    void push(ReplyQueue replies, Consumer<ReplySink> message) {
+        answers.push(replies, message);
     }
 
     /** Writes a command of the engine's own to the log, for commands that do more than that. Thread-safe. */
     public CompletionStage<Result> write(Command command) {
-        LocalClient client = LocalClient.ofEngine(shared, this);
+        InternalClient client = clients.openInternal();
         return client.write(command).thenApply(answer -> {
             client.close();
             return answer.result();
@@ -446,7 +429,7 @@ public final class MachineRunner implements ReplicatedMachine {
 
     /** Processes a connection whose queue has changed. */
     void wake(ReplyQueue replies) {
-        inbox.post(() -> answers.touch(replies));
+        inbox.post(() -> pending.touch(replies));
     }
 
     @Override
@@ -456,16 +439,16 @@ public final class MachineRunner implements ReplicatedMachine {
 
     @Override
     public void close(Runnable after) {
-        connections.refuseNew();
+        clients.refuseNew();
         rebuild.stop();
         inbox.post(agreement::stop);
         inbox.post(answers::stop);
-        inbox.post(preparations::close);
+        inbox.post(clients::stopPreparations);
         inbox.post(putBacks::stop);
         // After the end of the turn, so that replies are still sent.
         inbox.post(() -> stage.execute(() -> {
             stage.close();
-            connections.closeInProcess();
+            clients.closeInProcess();
             after.run();
         }));
     }
@@ -473,7 +456,7 @@ public final class MachineRunner implements ReplicatedMachine {
     @Override
     public void end() {
         savingStage.close();
-        connections.closeInProcess();
+        clients.closeInProcess();
     }
 
     @Override
@@ -483,20 +466,20 @@ public final class MachineRunner implements ReplicatedMachine {
 
     @Override
     public RemoteClient connect(RemoteConnection connection, long term) {
-        return ClientCommands.ofRemote(connection, shared, this, term);
+        return clients.openRemote(connection, term);
     }
 
     private void turn(List<Runnable> tasks) {
         tasks.forEach(Runnable::run);
         if (moved) { // Before the replies: what a client asks next must find its write applied.
-            shared.metrics().add("entries_applied", Math.max(0, state.index() - appliedIndex));
+            metrics.add("entries_applied", Math.max(0, state.index() - appliedIndex));
             appliedIndex = state.index();
         }
         putBacks.endTurn();
         answers.endTurn(moved);
         audience.endTurn();
         if (users.takeChange()) {
-            connections.recheck();
+            clients.recheckPermissions();
         }
         if (moved) {
             moved = false;
@@ -510,20 +493,24 @@ public final class MachineRunner implements ReplicatedMachine {
         }
     }
 
-    private void changed() {
-        moved = true;
-        users.applied(state.index(), state.users());
-    }
-
-    private void replaced() {
-        agreement.restarted();
-        answers.restarted();
-        audience.subscriptions().restarted(state.index());
-        appliedIndex = state.index();
-    }
-
     @Override
     public void standsAlone(long index, long base, boolean again) {
         inbox.post(() -> rebuild.standsAlone(index, base, again));
+    }
+
+    private final class StateChangeHandler implements StateListener {
+        @Override
+        public void changed() {
+            moved = true;
+            users.applied(state.index(), state.users());
+        }
+
+        @Override
+        public void replaced() {
+            agreement.restarted();
+            answers.restarted();
+            audience.subscriptions().restarted(state.index());
+            appliedIndex = state.index();
+        }
     }
 }

@@ -1,30 +1,19 @@
 package dev.huck.raft.core.service;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.api.CommandSpec;
-import org.jspecify.annotations.Nullable;
 
 /** The commands that the node answers itself, whatever its machine. Looked up before the machine's. */
 public interface NodeCommands {
-    /** The machine's write that {@code CONFIG SET} of one of its settings becomes. */
-    String CONFIG_SET = "config-set";
+
+    /** Looks a command up among the commands of the node and its transport. Thread-safe. */
+    CommandLookup lookUp(Command command);
 
     /**
-     * Submits a command if it is one of the node's.
+     * Submits a command that {@link #lookUp} has found to be built in.
      *
-     * @param client the client
-     * @param command the command
-     * @return whether it is one of the node's
+     * @return false if the command has no handler, so that the state machine should get it
      */
     boolean submit(ClientCommands client, Command command);
-
-    /**
-     * Whether a command is one of the node's.
-     *
-     * @param command the command
-     * @return true if {@link #submit} would take it
-     */
-    boolean has(Command command);
 
     /**
      * Whether a client may use a command of the node's although there are too many clients.
@@ -33,13 +22,4 @@ public interface NodeCommands {
      * @return true if it has the flag {@code while_full}
      */
     boolean servesWhileFull(Command command);
-
-    /**
-     * The description of a command that the node or its transport answers.
-     *
-     * @param command the command
-     * @return the description; null for another command, or an unknown subcommand
-     */
-    @Nullable
-    CommandSpec spec(Command command);
 }

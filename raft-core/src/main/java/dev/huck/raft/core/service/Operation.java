@@ -10,7 +10,7 @@ import dev.huck.raft.api.Responder;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.contract.Request;
 import dev.huck.raft.core.entry.Origin;
-import dev.huck.raft.core.machine.Receipts;
+import dev.huck.raft.core.machine.DeliveryListener;
 import dev.huck.raft.core.machine.RecordingApplier;
 import dev.huck.raft.core.reply.Faults;
 import dev.huck.raft.core.reply.RecordedReply;
@@ -187,7 +187,8 @@ public final class Operation implements Request {
     boolean isOrphan;
 
     /** Machine stage: to be told when the machine's reply is passed on. */
-    Receipts.@Nullable Receipt receipt;
+    @Nullable
+    DeliveryListener receipt;
 
     /** Machine stage: the place in the log of a write that waits for others; null for any other. */
     @Nullable

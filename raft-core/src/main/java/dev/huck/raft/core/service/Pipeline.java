@@ -6,9 +6,11 @@ import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.core.contract.Replicator;
 import dev.huck.raft.core.host.Flow;
+import dev.huck.raft.core.host.Metrics;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +32,7 @@ final class Pipeline {
             "BUSY too many commands are in progress on this node (--memory-budget); nothing was done, try again";
 
     private final ClientConnection connection;
-    private final ClientContext context;
+    private final Metrics metrics;
     private final Replicator replicator;
     private final MachineRunner machines;
     private final Flow flow;
@@ -46,14 +48,20 @@ final class Pipeline {
     private boolean dropped;
 
     Pipeline(
-            ClientConnection connection, ClientContext context, MachineRunner machines, Flow flow, ReplyQueue replies) {
+            ClientConnection connection,
+            Replicator replicator,
+            MachineRunner machines,
+            Flow flow,
+            ReplyQueue replies,
+            Metrics metrics,
+            LongSupplier clock) {
         this.connection = connection;
-        this.context = context;
-        this.replicator = context.replicator();
+        this.metrics = metrics;
+        this.replicator = replicator;
         this.machines = machines;
         this.flow = flow;
         this.replies = replies;
-        this.batch = new Batch(flow, context.clock());
+        this.batch = new Batch(flow, clock);
     }
 
     /** Whether it takes no more commands. */
@@ -98,7 +106,7 @@ final class Pipeline {
         if (batch.add(operation, command)) {
             return true;
         }
-        context.metrics().add("rejected_over_budget", 1);
+        metrics.add("rejected_over_budget", 1);
         error(BUSY);
         return false;
     }

@@ -25,21 +25,17 @@ import org.slf4j.LoggerFactory;
  * Finds out, on threads of their own, which commands are executed in place of others, and executes them. Such work may take
  * long, so a connection shares its thread with few others. Machine stage only, unless stated otherwise.
  */
-final class Preparations {
+public final class Preparations {
     private static final Logger LOG = LoggerFactory.getLogger(Preparations.class);
     private static final int THREADS = 16;
     /** A prepared command may have to be prepared itself, but not forever. */
     private static final int MOST_IN_A_ROW = 16;
 
     private final Environment environment;
-    private final ClientContext context;
-    private final MachineRunner machines;
     private final @Nullable Stage[] stages = new Stage[THREADS];
 
-    Preparations(Environment environment, ClientContext context, MachineRunner machines) {
+    Preparations(Environment environment) {
         this.environment = environment;
-        this.context = context;
-        this.machines = machines;
     }
 
     /**
@@ -51,8 +47,14 @@ final class Preparations {
      * @param wanted the read options for that
      * @return the work, not begun
      */
-    Execution of(ReplyQueue replies, ConnectionCaller caller, Callable<Command> work, ReadOptions wanted) {
-        return new Execution(replies, caller, work, wanted);
+    Execution of(
+            ClientContext context,
+            MachineRunner machines,
+            ReplyQueue replies,
+            ConnectionCaller caller,
+            Callable<Command> work,
+            ReadOptions wanted) {
+        return new Execution(context, machines, replies, caller, work, wanted);
     }
 
     private Stage stage(long connection) {
@@ -75,6 +77,8 @@ final class Preparations {
 
     /** A connection for one command, which keeps the reply. */
     final class Execution implements ClientConnection, OneReplyEach {
+        private final ClientContext context;
+        private final MachineRunner machines;
         private final ReplyQueue outer;
         private final String name;
         private final int protocol;
@@ -89,7 +93,15 @@ final class Preparations {
 
         private boolean left;
 
-        Execution(ReplyQueue outer, ConnectionCaller caller, Callable<Command> work, ReadOptions wanted) {
+        Execution(
+                ClientContext context,
+                MachineRunner machines,
+                ReplyQueue outer,
+                ConnectionCaller caller,
+                Callable<Command> work,
+                ReadOptions wanted) {
+            this.context = context;
+            this.machines = machines;
             this.outer = outer;
             this.name = caller.name();
             this.protocol = caller.protocol();

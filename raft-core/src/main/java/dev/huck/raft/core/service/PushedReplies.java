@@ -23,7 +23,7 @@ public final class PushedReplies implements Subscriptions.Subscriber {
     private static final int OVERHEAD = 400;
 
     private final ReplyQueue replies;
-    private final Answers answers;
+    private final Sender sender;
     private final Subscriptions subscriptions;
     private final Map<Kind, Set<ByteBuffer>> names = new EnumMap<>(Kind.class);
     private final Budget budget;
@@ -32,10 +32,16 @@ public final class PushedReplies implements Subscriptions.Subscriber {
 
     private boolean monitors;
 
-    PushedReplies(ReplyQueue replies, Answers answers, Subscriptions subscriptions, Budget budget) {
+    /** Writes to a connection between its replies. */
+    interface Sender {
+        /** Writes a message that is not a reply to a command, after the connection's last reply. */
+        void push(ReplyQueue replies, Consumer<ReplySink> message);
+    }
+
+    PushedReplies(ReplyQueue replies, Sender sender, Subscriptions subscriptions, Budget budget) {
         this.budget = budget;
         this.replies = replies;
-        this.answers = answers;
+        this.sender = sender;
         this.subscriptions = subscriptions;
         for (Kind kind : Kind.values()) {
             names.put(kind, new LinkedHashSet<>());
@@ -165,6 +171,6 @@ public final class PushedReplies implements Subscriptions.Subscriber {
     }
 
     private void push(Consumer<ReplySink> message) {
-        answers.push(replies, message);
+        sender.push(replies, message);
     }
 }

@@ -31,7 +31,7 @@ final class Reads {
 
     static final String NO_ROOM = "BUSY too many replies are waiting for a slow command; nothing was read";
 
-    private final Answers answers;
+    private final PendingConnections pending;
     private final MachineState state;
     private final Replicator replicator;
     private final Metrics metrics;
@@ -43,18 +43,19 @@ final class Reads {
     private final RecordingApplier applier = new RecordingApplier();
 
     Reads(
-            Answers answers,
+            PendingConnections pending,
             MachineState state,
             Replicator replicator,
             Metrics metrics,
+            CommandTimes times,
             Environment environment,
             Timekeeper timekeeper,
             Options options) {
-        this.answers = answers;
+        this.pending = pending;
         this.state = state;
         this.replicator = replicator;
         this.metrics = metrics;
-        this.times = answers.times();
+        this.times = times;
         this.environment = environment;
         this.timekeeper = timekeeper;
         this.lagPatience = options.requestTimeout().toNanos();
@@ -92,7 +93,7 @@ final class Reads {
         String problem = needed > state.index() ? lags(read, needed) : isStale(read) ? stale(read) : null;
         if (problem != null) {
             if (problem.isEmpty()) {
-                answers.block(replies);
+                pending.defer(replies);
                 return false;
             }
             replies.gaveUp = true;
@@ -107,7 +108,7 @@ final class Reads {
             sink.rewind(mark);
             read.state = State.WAITING;
             read.isTimed = true; // The log's time will be later than the read, so that is good enough.
-            timekeeper.settle(() -> answers.ready(List.of(read), read.index, read.term));
+            timekeeper.settle(() -> pending.markReady(List.of(read), read.index, read.term));
             return false;
         }
         if (read.consistency == Consistency.MEDIUM && read.term != 0 && !replicator.leaseValid(read.term)) {

@@ -61,9 +61,6 @@ public final class ReplyQueue {
     volatile @Nullable Operation waitingAtLeader;
     /** Thread-safe; set by the connection's thread: the command that was waiting when the client left. */
     volatile @Nullable CommandId left;
-    /** What the connection gets besides replies; null if it never asked for any. */
-    @Nullable
-    PushedReplies pushed;
 
     final OperationQueue queue = new OperationQueue();
     /** How many of {@link #returned} have arrived at this stage. */

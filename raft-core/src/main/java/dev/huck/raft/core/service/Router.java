@@ -93,7 +93,7 @@ final class Router {
     boolean isTaken(Command command) {
         routing.reset();
         try {
-            machines.machine().command(routing, command);
+            context.machine().command(routing, command);
         } catch (CommandException e) {
             return !Faults.message(e).startsWith("ERR unknown command");
         } catch (Throwable e) {
@@ -106,10 +106,10 @@ final class Router {
     private void route(Command command, Command whole, ReadOptions wanted) {
         routing.reset();
         // Read before the instance, so that a replacement in between is noticed.
-        int epoch = machines.epoch();
+        int epoch = context.current().epoch();
         caller.begin();
         try {
-            machines.machine().command(routing, command);
+            context.machine().command(routing, command);
         } catch (Throwable e) {
             String message = Faults.inRouting(command, e);
             pipeline.error(message, sink -> sink.failure(message));
@@ -146,7 +146,8 @@ final class Router {
         if (other != null) {
             route(other, other, wanted);
         } else if (preparation != null) {
-            Preparations.Execution execution = machines.prepare(replies, caller, preparation, orOwn(wanted));
+            Preparations.Execution execution =
+                    context.preparations().of(context, machines, replies, caller, preparation, orOwn(wanted));
             Operation prepared = Operation.deferred(replies, execution::begin);
             prepared.leaves = execution::leave;
             pipeline.prepared(prepared, command);

@@ -5,6 +5,7 @@ import dev.huck.raft.core.contract.Replicator;
 import dev.huck.raft.core.env.Environment;
 import dev.huck.raft.core.env.Stage;
 import dev.huck.raft.core.machine.EngineCommands;
+import dev.huck.raft.core.machine.InternalClient;
 import dev.huck.raft.core.machine.MachineState;
 import dev.huck.raft.core.session.WaitingCommand;
 import java.util.ArrayList;
@@ -33,8 +34,8 @@ final class Timekeeper {
     private final MachineState state;
     private final Replicator replicator;
     private final boolean isForwarding;
-    private final Supplier<LocalClient> clients;
-    private @Nullable LocalClient client;
+    private final Supplier<InternalClient> clients;
+    private @Nullable InternalClient client;
     /** What waits for the tick that is under way, and what came after it was sent. */
     private List<Runnable> readers = new ArrayList<>();
 
@@ -62,7 +63,7 @@ final class Timekeeper {
             MachineState state,
             Replicator replicator,
             boolean isForwarding,
-            Supplier<LocalClient> clients) {
+            Supplier<InternalClient> clients) {
         this.isForwarding = isForwarding;
         this.environment = environment;
         this.stage = stage;
@@ -173,8 +174,8 @@ final class Timekeeper {
         });
     }
 
-    private LocalClient client() {
-        LocalClient open = client;
+    private InternalClient client() {
+        InternalClient open = client;
         if (open == null || open.isClosed()) {
             open = clients.get();
             client = open;

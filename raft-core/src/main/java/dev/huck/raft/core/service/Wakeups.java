@@ -17,11 +17,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class Wakeups {
     private final MachineState state;
-    private final Writes writes;
+    private final Retrier writes;
     private final WaitingWrites waiting;
     private final Subscriptions subscriptions;
 
-    Wakeups(MachineState state, Writes writes, WaitingWrites waiting, Subscriptions subscriptions) {
+    /** Runs blocked commands again. */
+    interface Retrier {
+        /**
+         * Runs a blocked command again, and sends the reply if the command's client is connected to this node.
+         *
+         * @param context the context of the command that has woken the blocked command
+         * @param mayWait false if the blocked command has timed out
+         * @return false if the command stays blocked
+         */
+        boolean answerAgain(WaitingCommand command, CommandContext context, boolean mayWait) throws MachineFault;
+    }
+
+    Wakeups(MachineState state, Retrier writes, WaitingWrites waiting, Subscriptions subscriptions) {
         this.state = state;
         this.writes = writes;
         this.waiting = waiting;

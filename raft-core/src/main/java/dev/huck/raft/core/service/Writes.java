@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the committed writes for which this node's clients wait, and decides where their replies go. Earlier reads of a
  * connection run first, so that they never see a later write. Machine stage only.
  */
-final class Writes {
+final class Writes implements Wakeups.Retrier {
     private final CommandRunner commands;
     private final Answers answers;
     private final Reads reads;
@@ -28,15 +28,23 @@ final class Writes {
     private final PutBacks putBacks;
     private final Receipts receipts;
 
-    Writes(CommandRunner commands, Answers answers, PutBacks putBacks, Receipts receipts) {
+    Writes(
+            CommandRunner commands,
+            Answers answers,
+            Reads reads,
+            Dispatcher dispatcher,
+            WaitingWrites waiting,
+            CommandTimes times,
+            PutBacks putBacks,
+            Receipts receipts) {
         this.putBacks = putBacks;
         this.receipts = receipts;
         this.commands = commands;
         this.answers = answers;
-        this.reads = answers.reads();
-        this.dispatcher = answers.dispatcher();
-        this.waiting = answers.waiting();
-        this.times = answers.times();
+        this.reads = reads;
+        this.dispatcher = dispatcher;
+        this.waiting = waiting;
+        this.times = times;
     }
 
     /**
@@ -110,15 +118,8 @@ final class Writes {
         }
     }
 
-    /**
-     * Runs a command that waits again, and answers it if one of this node's clients has sent it.
-     *
-     * @param command the command
-     * @param context of the one that lets it run
-     * @param mayWait whether its patience has not ended
-     * @return false if it has to go on waiting
-     */
-    boolean answerAgain(WaitingCommand command, CommandContext context, boolean mayWait) throws MachineFault {
+    @Override
+    public boolean answerAgain(WaitingCommand command, CommandContext context, boolean mayWait) throws MachineFault {
         Operation write = waiting.get(command.id());
         if (write != null && write.isDeserted()) {
             answers.desert(write);

@@ -326,18 +326,18 @@ final class BuiltInsTest {
             throw CommandException.unknown(command);
         }))) {
             shell.builtIns.check(machine);
-            assertFalse(shell.builtIns.has(Command.of("version")));
+            assertFalse(shell.builtIns.lookUp(Command.of("version")).isBuiltIn());
         }
         shell.builtIns.check(new Declares("other"));
-        assertTrue(shell.builtIns.has(Command.of("version")));
+        assertTrue(shell.builtIns.lookUp(Command.of("version")).isBuiltIn());
     }
 
     /** It would never see them: nobody could manage users, for example. */
     @Test
     void aMachineThatAnswersWhatItDoesNotKnowWithAnErrorLeavesTheNodeItsCommands() {
         shell.builtIns.check(new Replies(name -> name.equals("version") ? "OK" : "ERR unknown command '" + name + "'"));
-        assertTrue(shell.builtIns.has(Command.of("acl")));
-        assertFalse(shell.builtIns.has(Command.of("version")));
+        assertTrue(shell.builtIns.lookUp(Command.of("acl")).isBuiltIn());
+        assertFalse(shell.builtIns.lookUp(Command.of("version")).isBuiltIn());
     }
 
     @Test
@@ -435,7 +435,7 @@ final class BuiltInsTest {
     void machineWithACommandThatCouldNotBeReachedIsRefusedAtTheStart(String name, String whose) throws IOException {
         Shell clashing = new Shell(new MemoryDisk(), () -> new Declares(name));
         HuckException.StartFailed refused = assertThrows(
-                HuckException.StartFailed.class, () -> clashing.builtIns.check(clashing.machines.machine()));
+                HuckException.StartFailed.class, () -> clashing.builtIns.check(clashing.context.machine()));
         assertEquals(
                 "ERR the machine declares the command '" + name + "', which the " + whose
                         + " answers itself: give it another name",

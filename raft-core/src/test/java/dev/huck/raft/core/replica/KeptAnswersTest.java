@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import dev.huck.raft.core.contract.ReplicationErrors;
 import dev.huck.raft.core.message.Forwarding.Answer;
 import dev.huck.raft.core.message.Forwarding.Expected;
 import dev.huck.raft.core.reply.ReplyBytes;
@@ -21,7 +22,7 @@ final class KeptAnswersTest {
 
     private static byte[] unknown() {
         ReplyBytes reply = new ReplyBytes();
-        reply.error(Requests.UNKNOWN);
+        reply.error(ReplicationErrors.UNKNOWN);
         return reply.take().get(0);
     }
 

@@ -244,7 +244,7 @@ class AccessTest {
         set("app on >letmein ~a* %R~b* &c +@pubsub -publish (~x +ping)");
         Clients read = Clients.read(new DataInputStream(new ByteArrayInputStream(snapshot())));
         assertEquals(
-                shell.machines.clients().users().get().lines(),
+                shell.wiring.replicatedClients().users().get().lines(),
                 read.users().get().lines());
         assertNotNull(read.users().get().get("app"));
         received(owner.send("ACL DELUSER app"));
@@ -253,7 +253,7 @@ class AccessTest {
 
     private byte[] snapshot() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        shell.machines.clients().capture().writeTo(new DataOutputStream(bytes));
+        shell.wiring.replicatedClients().capture().writeTo(new DataOutputStream(bytes));
         return bytes.toByteArray();
     }
 

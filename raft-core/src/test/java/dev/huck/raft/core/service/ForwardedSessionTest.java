@@ -11,7 +11,7 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.api.Result;
-import dev.huck.raft.core.replica.Requests;
+import dev.huck.raft.core.contract.ReplicationErrors;
 import dev.huck.raft.core.reply.ReplyBytes;
 import dev.huck.raft.core.testing.Shell;
 import dev.huck.raft.core.testing.Shell.Guest;
@@ -177,7 +177,7 @@ final class ForwardedSessionTest {
     void aFailedWriteOfUnknownOutcomeIsNotSentAgain() {
         client.send("inc");
         Operation write = departed();
-        shell.machines.fail(List.of(write), Requests.UNKNOWN);
+        shell.machines.fail(List.of(write), ReplicationErrors.UNKNOWN);
         String answer = client.received();
         assertTrue(answer.startsWith("-UNKNOWN "), answer);
         answered(write, 1, 1); // too late

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.core.replica.Requests;
+import dev.huck.raft.core.contract.ReplicationErrors;
 import dev.huck.raft.core.reply.ReplyBytes;
 import dev.huck.raft.core.reply.ReplyGuard;
 import dev.huck.raft.core.testing.Shell.Guest;
@@ -107,7 +107,7 @@ class PutBackTest extends WithPops {
         shell.loop.leadsSince = Long.MAX_VALUE;
         shell.commitForwarded(timedOut());
         assertLeft("[]");
-        assertTrue(shell.machines.clients().waiting().isEmpty());
+        assertTrue(shell.wiring.replicatedClients().waiting().isEmpty());
     }
 
     @Test
@@ -124,7 +124,7 @@ class PutBackTest extends WithPops {
         shell.stage.run();
         Operation pop = shell.loop.take();
         Command command = pop.command;
-        shell.machines.fail(List.of(pop), Requests.UNKNOWN);
+        shell.machines.fail(List.of(pop), ReplicationErrors.UNKNOWN);
         assertTrue(guest.received().startsWith("-UNKNOWN"));
         pop.command = command;
         return pop;
@@ -135,7 +135,7 @@ class PutBackTest extends WithPops {
         Guest gone = waitsAtLeader();
         Operation pop = gone.session.replies().waitingAtLeader;
         gone.session.closed();
-        shell.machines.fail(List.of(pop), Requests.UNKNOWN);
+        shell.machines.fail(List.of(pop), ReplicationErrors.UNKNOWN);
         shell.commit("push a");
         assertLeft("[a]");
     }
@@ -202,7 +202,7 @@ class PutBackTest extends WithPops {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"CLUSTERDOWN no leader", Requests.UNKNOWN})
+    @ValueSource(strings = {"CLUSTERDOWN no leader", ReplicationErrors.UNKNOWN})
     void writeThatWasNotDoneIsSentAgain(String error) {
         fail(unpop(), error);
         assertLeft("[a]");
@@ -264,7 +264,7 @@ class PutBackTest extends WithPops {
     private Command doneWithoutAnAnswer() {
         Operation unpop = unpop();
         Command command = unpop.command;
-        fail(unpop, Requests.UNKNOWN);
+        fail(unpop, ReplicationErrors.UNKNOWN);
         unpop.command = command;
         shell.commitForwarded(unpop);
         return command;
@@ -273,7 +273,7 @@ class PutBackTest extends WithPops {
     @Test
     void sessionIsClosedAfterwards() {
         pushThatIsInTheLogBeforeTheNewsThatTheClientHasLeftIsNotLost();
-        assertEquals(0, shell.machines.clients().sessions().size());
+        assertEquals(0, shell.wiring.replicatedClients().sessions().size());
     }
 
     /** Returns the write that puts an element back, which is not committed. */

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.core.replica.Requests;
+import dev.huck.raft.core.contract.ReplicationErrors;
 import dev.huck.raft.core.reply.ReplyGuard;
 import dev.huck.raft.core.testing.Shell.Guest;
 import dev.huck.raft.core.testing.TextSink;
@@ -206,7 +206,7 @@ class ReceiptTest extends WithPops {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"CLUSTERDOWN no leader", Requests.UNKNOWN})
+    @ValueSource(strings = {"CLUSTERDOWN no leader", ReplicationErrors.UNKNOWN})
     void isSentAgainIfItFails(String error) {
         served();
         settle();

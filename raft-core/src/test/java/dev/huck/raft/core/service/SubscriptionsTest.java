@@ -67,8 +67,8 @@ class SubscriptionsTest {
     @Test
     void servicesOfTheProcessListenWithoutBeingCounted() {
         List<String> heard = new ArrayList<>();
-        Runnable end = shell.machines.audience().listen("news", message -> heard.add(new String(message, UTF_8)));
-        shell.machines.audience().listen("news", message -> {
+        Runnable end = shell.context.audience().listen("news", message -> heard.add(new String(message, UTF_8)));
+        shell.context.audience().listen("news", message -> {
             throw new IllegalStateException("must not harm others");
         });
         assertEquals(":0 :0", received(shell.connect().send("publish news a", "publish sports b")));

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Options;
-import dev.huck.raft.core.replica.Requests;
+import dev.huck.raft.core.contract.ReplicationErrors;
 import dev.huck.raft.core.testing.Shell;
 import dev.huck.raft.core.testing.Shell.Guest;
 import java.io.IOException;
@@ -45,7 +45,7 @@ class WaitingTest extends WithQueue {
         Operation pop = shell.loop.take();
         shell.commit(pop);
         shell.stage.run();
-        shell.machines.fail(List.of(pop), Requests.UNKNOWN);
+        shell.machines.fail(List.of(pop), ReplicationErrors.UNKNOWN);
         assertTrue(received(guest).startsWith("-UNKNOWN"));
         pass(200_000_000);
         assertEquals("", received(guest));
@@ -64,7 +64,7 @@ class WaitingTest extends WithQueue {
     private Guest commitAfterATimeout() {
         Guest late = shell.connect().send("pop 0");
         shell.stage.run();
-        shell.machines.fail(List.of(shell.loop.take()), Requests.UNKNOWN);
+        shell.machines.fail(List.of(shell.loop.take()), ReplicationErrors.UNKNOWN);
         assertTrue(received(late).startsWith("-UNKNOWN"));
         shell.commit("pop 0");
         Guest patient = shell.connect().send("pop 0");

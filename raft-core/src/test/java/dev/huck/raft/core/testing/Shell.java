@@ -33,6 +33,7 @@ import dev.huck.raft.core.service.ClientContext;
 import dev.huck.raft.core.service.LocalClient;
 import dev.huck.raft.core.service.MachineRunner;
 import dev.huck.raft.core.service.Operation;
+import dev.huck.raft.core.service.ServerWiring;
 import dev.huck.raft.core.storage.Incarnation;
 import dev.huck.raft.core.storage.SnapshotFiles;
 import java.io.IOException;
@@ -55,6 +56,7 @@ public final class Shell {
     public final SnapshotFiles snapshots;
     public final BuiltIns builtIns;
     public final MachineRunner machines;
+    public final ServerWiring wiring;
     public final ClientContext context;
     public final Budget budget;
     /** Whether commands that fail for reasons outside of the state fail. */
@@ -120,7 +122,7 @@ public final class Shell {
         List<CommandSpec> transports = List.of(CommandSpec.of("hello3", Arity.atLeast(0), "fast"));
         LiveSetting seats = new NumberSetting("maxclients", 1, 100, () -> mostClients, most -> mostClients = most);
         ClientCounters counters = new ClientCounters(env.nanoTime());
-        Host host = new Host(env, options, null, stage, budget, new Metrics(), new SpaceWatch(env, stage, 0), null);
+        Host host = new Host(env, options, null, stage, budget, loop.counted, new SpaceWatch(env, stage, 0), null);
         builtIns = new BuiltIns(
                 host,
                 loop,
@@ -130,15 +132,11 @@ public final class Shell {
                 () -> loop.told.add("shutdown"),
                 transports,
                 List.of(seats));
-        context = new ClientContext(loop, builtIns, budget, null, loop.counted, counters, stage::now, () -> wall);
         Supplier<Machine> machineOrDefault = machine == null ? () -> new TestMachine(() -> broken) : machine;
-        machines = new MachineRunner(
-                env,
-                machineOrDefault,
-                snapshots,
-                context,
-                options,
-                new Peers(1, new Incarnation(1, 1), "127.0.0.1:7481", new TestTransport(), 1, new Metrics()));
+        Peers peers = new Peers(1, new Incarnation(1, 1), "127.0.0.1:7481", new TestTransport(), 1, new Metrics());
+        wiring = new ServerWiring(host, machineOrDefault, snapshots, loop, peers, builtIns, counters);
+        context = wiring.context();
+        machines = wiring.runner();
     }
 
     private LocalClient client() {
