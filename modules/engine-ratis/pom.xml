@@ -14,13 +14,13 @@
   <artifactId>engine-ratis</artifactId>
 
   <name>Huck engine of Apache Ratis</name>
-  <description>Replicates a machine with Apache Ratis in place of Huck's own engine. Runs on the class path.</description>
+  <description>Replicates a state machine with Apache Ratis in place of Huck's own engine. Runs on the class path.</description>
 
   <properties>
-    <!-- target/app/lib: what HUCK_JARS names, beside the jars that a program has. -->
+    <!-- target/app/lib holds the jars that HUCK_JARS adds to a program's own jars. -->
     <huck.app.phase>package</huck.app.phase>
     <huck.app.groups>org.apache.ratis</huck.app.groups>
-    <!-- Nothing is exported: its pages are for those who work on it. -->
+    <!-- The module exports no API, so its javadoc covers the internal classes, for maintainers. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>
     <huck.javadoc.internal>true</huck.javadoc.internal>
@@ -49,7 +49,7 @@
       <artifactId>ratis-grpc</artifactId>
       <version>${ratis.version}</version>
     </dependency>
-    <!-- It does not start without one. -->
+    <!-- Ratis does not start without a metrics implementation. -->
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-metrics-default</artifactId>
@@ -68,7 +68,7 @@
   </build>
 
   <profiles>
-    <!-- In a profile, so that a launcher neither builds nor downloads what only the tests need. -->
+    <!-- In a profile, so that a launcher neither builds nor downloads the dependencies that only the tests need. -->
     <profile>
       <id>tests</id>
       <activation>
@@ -87,7 +87,7 @@
           <artifactId>raft-json</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- With all that a program needs. -->
+        <!-- The ticket server, with all dependencies that it needs to run in the tests. -->
         <dependency>
           <groupId>dev.huck</groupId>
           <artifactId>example-ticket</artifactId>

@@ -4,7 +4,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level %logger{0} %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- Ratis warns of what it tries again. -->
+  <!-- Ratis logs a warning for every retry. -->
   <logger name="org.apache.ratis" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="console"/>

@@ -3,7 +3,10 @@ package dev.huck.engine.ratis;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 
-/** Refuses what this engine lacks, so that nobody relies on it. docs/reference/ratis.md lists the same. */
+/**
+ * Refuses the options and commands that the Ratis engine does not support, so that no user relies on them.
+ * docs/reference/ratis.md lists the same features.
+ */
 final class Unsupported {
     static final String SO = "ERR not with this engine: ";
     private static final String OWN = "Ratis has its own log, and sends snapshots itself";

@@ -27,8 +27,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code ACL} and its subcommands, with Redis's replies. A machine may have a command of that name, which then takes
- * precedence: this one was added after the first release.
+ * {@code ACL} and its subcommands, with Redis's replies. If the state machine has its own {@code ACL} command, that
+ * command takes precedence, because the built-in command was added after the first release.
  */
 final class AclCommands {
     private static final int DEFAULT_BITS = 256;
@@ -40,17 +40,18 @@ final class AclCommands {
     private final SecureRandom random = new SecureRandom();
 
     /**
-     * Creates the commands.
-     *
-     * @param catalog returns the commands that users may be allowed
-     * @param file where {@code SAVE} and {@code LOAD} keep the users
+     * @param catalog returns the commands that ACL rules may name
+     * @param file the file that {@code ACL SAVE} writes and {@code ACL LOAD} reads
      */
     AclCommands(Function<ClientCommands, Catalog> catalog, AclFile file) {
         this.catalog = catalog;
         this.file = file;
     }
 
-    /** Answers in its turn, so that it sees what earlier commands have changed. */
+    /**
+     * Writes a subcommand's reply after the connection's earlier commands have run, so that the reply reflects their
+     * changes.
+     */
     @FunctionalInterface
     private interface Answer {
         void write(ClientCommands client, Command command, Reply reply);
@@ -142,13 +143,16 @@ final class AclCommands {
         return words;
     }
 
-    /** A machine that declares nothing may have any command. */
+    /**
+     * Returns the command names that ACL rules may use. If the state machine declares no commands, any name is
+     * accepted.
+     */
     private Vocabulary vocabulary(ClientCommands client) {
         boolean isOpen = client.context().machine().commands().specs().isEmpty();
         return Vocabulary.of(catalog.apply(client).all(), isOpen);
     }
 
-    // ---- changes, which go through the log
+    // ---- subcommands that change users through the log
 
     static void refuseOldMembers(ClientCommands client) {
         if (!client.machines().allSpeak()) {
@@ -168,7 +172,10 @@ final class AclCommands {
         client.write(EngineCommands.setUser(name, base, SetUser.withoutPasswords(rules)));
     }
 
-    /** If a rule is wrong for any user, the first one that is wrong for this user is named, as in Redis. */
+    /**
+     * Validates rules before they are proposed. If a rule is invalid for every user, the error names the first rule
+     * that is invalid for this user, as in Redis.
+     */
     private static void check(@Nullable User user, List<String> rules, Vocabulary known) {
         try {
             SetUser.check(rules, known);
@@ -192,7 +199,7 @@ final class AclCommands {
         client.write(EngineCommands.deleteUsers(names));
     }
 
-    // ---- answers
+    // ---- subcommands that this node answers locally
 
     private void categories(ClientCommands client, Command command, Reply reply) {
         if (command.count() == 1) {
@@ -225,7 +232,7 @@ final class AclCommands {
             throw new CommandException("ERR Command '" + command.string(2) + "' not found");
         }
         if (!spec.arity().accepts(asked.count())) {
-            spec.accept(asked); // throws the error
+            spec.accept(asked); // throws the error for a wrong number of arguments
         }
         Denial denial = user.check(spec, asked);
         if (denial == null) {

@@ -22,8 +22,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code users.acl} in a node's directory. The cluster does not need it: users are in the log and in snapshots. It is
- * for people, to look at, to edit, and to take to another cluster.
+ * {@code ACL SAVE} and {@code ACL LOAD}, which use the file {@code users.acl} in the node's directory. The cluster does
+ * not need the file, as users are stored in the log and in snapshots. It lets an operator read and edit the users, and
+ * copy them to another cluster.
  */
 final class AclFile {
     private static final String NAME = "users.acl";
@@ -31,7 +32,7 @@ final class AclFile {
     private static final int LONGEST = 64 << 20;
 
     private final Environment environment;
-    /** Created by the first command that needs it. */
+    /** The thread for file access, created by the first command that needs it. */
     private @Nullable Stage files;
 
     AclFile(Environment environment) {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/** The longer replies of {@code ACL}, with Redis's fields. */
+/** Writes the structured replies of {@code ACL GETUSER}, {@code ACL LIST} and {@code ACL LOG}, with Redis's fields. */
 final class AclReplies {
     private AclReplies() {}
 
@@ -48,9 +48,9 @@ final class AclReplies {
     }
 
     /**
-     * Writes what was refused.
+     * Writes the reply to {@code ACL LOG}.
      *
-     * @param now milliseconds since the epoch
+     * @param now the current time in milliseconds since the epoch
      */
     static void log(List<AccessLog.Event> events, long now, Reply reply) {
         reply.array(events.size());

@@ -40,27 +40,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The commands that every node answers itself, whatever its machine. Looked up before the machine's; names are
- * case-insensitive.
+ * The commands that every node answers itself, whichever state machine it runs. They are looked up before the state
+ * machine's commands; names are case-insensitive.
  */
 public final class BuiltIns implements NodeCommands {
     private static final Logger LOG = LoggerFactory.getLogger(BuiltIns.class);
     private static final String NO_SUCH_COMMAND = "no-such-command";
     private static final Set<String> TAKEN = Set.of("WRITE", "READ", "REPLY");
 
-    /** A machine in the free form is tried out with up to this many arguments. */
+    /** A state machine that declares no commands is probed with up to this many arguments. */
     private static final int MOST_TRIED = 3;
 
     private final CommandRegistry<Handler> commands;
     /**
-     * Commands that give way to the machine's, which may be older than they are. Only those of the first release don't: they
-     * have the flag {@code reserved}, or start with {@code raft}.
+     * The built-in commands that a state machine's command of the same name overrides, since the state machine may be
+     * older than they are. Only the commands of the first release can't be overridden: they have the flag
+     * {@code reserved}, or start with {@code raft}.
      */
     private final Set<String> yielding;
 
     /**
-     * Those that the machine has commands for. If both have subcommands, the machine's come first, one by one; then these are
-     * full names, such as {@code memory|usage}.
+     * The built-in commands that the state machine overrides. If both versions of a command have subcommands, each
+     * subcommand is overridden separately, and listed here by its full name, such as {@code memory|usage}.
      */
     private volatile Set<String> yielded = Set.of();
 
@@ -72,16 +73,16 @@ public final class BuiltIns implements NodeCommands {
     private final boolean refusesHidden;
 
     /**
-     * Creates the commands.
+     * Builds the table of built-in commands.
      *
-     * @param host the process
-     * @param cluster the node and its cluster
-     * @param counters of clients
-     * @param snapshots of the machine
+     * @param host the resources shared by the whole process
+     * @param cluster gives access to the node's status and its cluster
+     * @param counters the statistics of client connections
+     * @param snapshots the state machine's snapshot files
      * @param clients opens a client of this node
-     * @param shutdown stops the node; does not wait
+     * @param shutdown starts the node's shutdown without waiting for it
      * @param transportCommands commands that the transport answers itself
-     * @param transportSettings those of the transport that can change
+     * @param transportSettings the transport's settings that {@code CONFIG SET} can change
      */
     public BuiltIns(
             Host host,
@@ -200,12 +201,13 @@ public final class BuiltIns implements NodeCommands {
     }
 
     /**
-     * Checks that a machine's commands can be reached. Refuses a machine that declares a command of the node or its
-     * transport, and one in the free form that handles one, if {@link Options#refusesHiddenCommands} says so. Otherwise logs
-     * a warning, as it does for a machine that accepts every command.
+     * Checks that no command of a state machine is shadowed by a command of the node or its transport. A state machine
+     * that declares such a command is refused. A state machine that handles such a command without declaring it is
+     * refused if {@link Options#refusesHiddenCommands} is set, and otherwise causes a warning, as does a state machine
+     * that accepts every command.
      *
-     * @param machine a new one
-     * @throws HuckException.StartFailed if the machine is refused
+     * @param machine a newly created state machine
+     * @throws HuckException.StartFailed if the state machine is refused
      */
     public void check(Machine machine) {
         Collection<CommandSpec> declared = machine.commands().specs();
@@ -232,7 +234,9 @@ public final class BuiltIns implements NodeCommands {
         }
     }
 
-    /** What a machine declares of a command that gives way. */
+    /**
+     * Returns the names under which a state machine's declared commands override a built-in command or its subcommands.
+     */
     private Stream<String> both(String name, Collection<CommandSpec> declared) {
         List<String> own = subcommands(name, commands.specs());
         List<String> machines = subcommands(name, declared);
@@ -249,10 +253,10 @@ public final class BuiltIns implements NodeCommands {
     }
 
     /**
-     * Checks that declared commands can be reached.
+     * Checks that no declared command is shadowed by a command of the node or its transport.
      *
-     * @param declared the machine's
-     * @throws HuckException.StartFailed if one has the name of a command of the node or its transport
+     * @param declared the commands that the state machine declares
+     * @throws HuckException.StartFailed if a declared command has the name of a command of the node or its transport
      */
     public void refuseClashes(Collection<CommandSpec> declared) {
         for (CommandSpec spec : declared) {
@@ -269,12 +273,12 @@ public final class BuiltIns implements NodeCommands {
     }
 
     /**
-     * Finds the commands of a machine in the free form that never reach it, because the node or its transport answers
-     * them. Such a machine declares no names, so it is tried out: a name counts if the machine treats it differently
-     * from an unknown one.
+     * Finds the commands of a state machine that never reach it, because the node or its transport answers them. This
+     * is for a state machine that declares no commands, so it is probed: a name counts if the state machine treats it
+     * differently from an unknown command.
      *
-     * @param machine a new one
-     * @return their names
+     * @param machine a newly created state machine
+     * @return the names of the shadowed commands
      */
     public List<String> hidden(Machine machine) {
         Catalog own = new Catalog();
@@ -288,12 +292,17 @@ public final class BuiltIns implements NodeCommands {
                 .toList();
     }
 
-    /** Whether a machine in the free form takes a command, be it that it takes any. */
+    /**
+     * Whether a state machine that declares no commands handles a command, possibly because it accepts every command.
+     */
     private static boolean isHandled(Machine machine, String name) {
         return takesAny(machine) || !route(machine, name).equals(route(machine, NO_SUCH_COMMAND));
     }
 
-    /** Errors that differ are not enough: a machine may name an unknown command in any way. */
+    /**
+     * Whether a state machine accepts a command while rejecting an unknown command. Different error messages are not
+     * enough evidence, since an error may mention the command's name in any form.
+     */
     private static boolean isSurelyHandled(Machine machine, String name) {
         return IntStream.rangeClosed(0, MOST_TRIED)
                 .mapToObj(count -> Collections.nCopies(count, "1").toArray())
@@ -312,12 +321,12 @@ public final class BuiltIns implements NodeCommands {
             machine.command(applier, command);
             Consumer<Reply> respond = applier.reply();
             return respond == null ? applier.call().name() : replied(respond, command);
-        } catch (RuntimeException | Error e) { // A machine may reject unknown commands this way.
+        } catch (RuntimeException | Error e) { // A state machine may reject unknown commands by throwing.
             return e.getClass() + without(name, String.valueOf(e.getMessage()));
         }
     }
 
-    /** A machine may also reject unknown commands by replying with an error. */
+    /** Classifies a probe's reply, as a state machine may also reject unknown commands with an error reply. */
     private static String replied(Consumer<Reply> respond, Command command) {
         ResultReply reply = new ResultReply();
         new ReplyGuard(() -> {}).run(reply, respond, command);

@@ -11,12 +11,12 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * A step of a membership change made by {@code RAFT <step> [<step> ...]}.
+ * The syntax of one step of a membership change in {@code RAFT <step> [<step> ...]}.
  *
- * @param word its first word
- * @param help for people
- * @param effect adds it, with its argument values, to a change
- * @param arguments their names
+ * @param word the keyword that begins the step
+ * @param help the step's help text
+ * @param effect adds the step, with its argument values, to a membership change
+ * @param arguments the names of the step's arguments
  */
 record ChangeStep(
         String word, String help, BiConsumer<MembershipChange.Builder, List<String>> effect, List<String> arguments) {
@@ -63,7 +63,7 @@ record ChangeStep(
                     (change, values) -> change.basedOn(index(values.get(0))),
                     List.of("index")));
 
-    /** Each step is a subcommand, as any of them may come first. */
+    /** Describes the step as a subcommand of {@code RAFT}, since any step may come first. */
     CommandSpec spec() {
         String[] syntax =
                 Stream.concat(arguments.stream(), Stream.of("[step ...]")).toArray(String[]::new);
@@ -72,10 +72,10 @@ record ChangeStep(
     }
 
     /**
-     * Parses a change.
+     * Parses a {@code RAFT} command into a membership change.
      *
-     * @param command steps, each a word and its arguments
-     * @throws CommandException if it is invalid
+     * @param command a sequence of steps, each a keyword followed by its arguments
+     * @throws CommandException if the command is invalid
      */
     static MembershipChange parse(Command command) {
         MembershipChange.Builder change = MembershipChange.builder();

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** {@code CLUSTER}, by which clients of Redis Cluster find the leader: it has all slots, and the others are its replicas. */
+/**
+ * {@code CLUSTER}, with which Redis Cluster clients find the leader: the leader owns all hash slots, and the other
+ * members appear as its replicas.
+ */
 final class ClusterCommands {
     private final Topology topology;
     private final Supplier<Client> clients;
@@ -69,7 +72,7 @@ final class ClusterCommands {
                 .help("Accepted without effect: RAFT READ sets how a connection reads.");
     }
 
-    /** Answers from what is known at one moment. */
+    /** Creates a reply from one consistent view of the cluster's topology. */
     private interface Answer {
         Consumer<Reply> of(Look look);
     }
@@ -203,7 +206,10 @@ final class ClusterCommands {
         reply.integer(look.status.appliedIndex());
     }
 
-    /** The node does not know keys, so it asks the machine for all of them, a few at a time. */
+    /**
+     * Counts the keys in a hash slot. The node knows no keys itself, so it scans all keys of the state machine in
+     * batches.
+     */
     private void count(ClientCommands asking, Command command) {
         long slot = command.integer(1);
         if (slot < 0 || slot >= HashSlot.COUNT) {

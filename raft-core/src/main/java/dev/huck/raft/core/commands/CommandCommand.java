@@ -21,20 +21,21 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** {@code COMMAND} and its subcommands. Clients take key positions from them, and {@code redis-cli} its hints. */
+/**
+ * {@code COMMAND} and its subcommands. Clients use them to find the key arguments of commands, and {@code redis-cli} to
+ * show hints.
+ */
 final class CommandCommand {
     private final Function<ClientCommands, Catalog> catalog;
 
     /**
-     * Creates the command.
-     *
      * @param catalog returns the commands to describe
      */
     CommandCommand(Function<ClientCommands, Catalog> catalog) {
         this.catalog = catalog;
     }
 
-    /** Answers from the catalog. */
+    /** Writes a reply from the catalog of commands. */
     @FunctionalInterface
     private interface Answer {
         void write(Command command, Catalog catalog, Reply reply);

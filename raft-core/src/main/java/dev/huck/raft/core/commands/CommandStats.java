@@ -8,8 +8,9 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
 /**
- * {@code INFO commandstats}: how often this node's clients have sent each of the machine's commands, and how long they have waited
- * for the replies. The figures are those of the metrics, which must never fall; so a reset only notes where they stand.
+ * {@code INFO commandstats}: how often this node's clients have sent each command of the state machine, and how long
+ * they have waited for the replies. The numbers come from the metrics, which must never decrease, so a reset only
+ * records their current values as a baseline.
  */
 final class CommandStats {
     private record Count(long calls, long nanos) {}

@@ -33,7 +33,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** {@code CONFIG}: shows settings under their names in Redis, and changes those that can change while the node runs. */
+/**
+ * {@code CONFIG}: shows settings under their Redis names, and changes the settings that can change while the node runs.
+ */
 final class ConfigCommands {
     private static final String MAX_CLIENTS = "maxclients";
     private static final String DATABASES = "databases";
@@ -75,7 +77,7 @@ final class ConfigCommands {
         Providers.all(LiveSetting.class).forEach(this::add);
     }
 
-    /** How many clients may be connected now. */
+    /** Returns the current limit on connected clients. */
     String maxClients() {
         LiveSetting setting = live.get(MAX_CLIENTS);
         return setting == null ? Objects.requireNonNull(fixed.get(MAX_CLIENTS)) : setting.value();
@@ -159,7 +161,7 @@ final class ConfigCommands {
         }
     }
 
-    /** Changes settings of the machine through the log, then those of this node. */
+    /** Changes the state machine's settings through the log, and then this node's local settings. */
     private CompletionStage<Consumer<Reply>> share(List<Object> shared, List<Runnable> changes) {
         Client client = clients.get();
         return client.send(EngineCommands.CONFIG_SET, shared.toArray()).thenApply(result -> {
@@ -172,7 +174,7 @@ final class ConfigCommands {
         });
     }
 
-    /** Prepares a change of this node. */
+    /** Validates a change of a local setting, and returns the action that applies it. */
     private Runnable change(String name, String value, String typed) {
         LiveSetting setting = live.get(name);
         try {
@@ -187,7 +189,7 @@ final class ConfigCommands {
         if (!fixed.containsKey(name)) {
             throw new CommandException("ERR Unknown option or number of arguments for CONFIG SET - '" + typed + "'");
         }
-        // Clients and test suites set what is so already.
+        // Setting an immutable option to its current value succeeds, because clients and test suites do that.
         if (!value.equalsIgnoreCase(fixed.get(name))) {
             throw failed(name, "can't set immutable config");
         }

@@ -13,7 +13,9 @@ import dev.huck.raft.core.storage.SnapshotFiles;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** {@code SLOWLOG}, {@code LATENCY}, {@code MEMORY} and the like: what tools ask when they look into a server. */
+/**
+ * {@code SLOWLOG}, {@code LATENCY}, {@code MEMORY} and similar commands that monitoring tools send to inspect a server.
+ */
 final class DiagnosisCommands {
     private static final String NO_LATENCY =
             "Latency events are not recorded. SLOWLOG has the slowest commands, INFO raft and RAFT INFO what the node"
@@ -103,11 +105,13 @@ final class DiagnosisCommands {
             reply.array(entry.words().size());
             entry.words().forEach(reply::bulk);
             reply.text(entry.remote());
-            reply.text(""); // The connection's name is known to its own thread only.
+            reply.text(""); // The client's name is left empty, because only the connection's own thread knows it.
         }
     }
 
-    /** Redis's answers while it does not watch latency, which it does not by default. */
+    /**
+     * Declares {@code LATENCY} with the replies that Redis gives while latency monitoring is off, which is its default.
+     */
     private static void latency(CommandRegistry.Builder<Handler> table) {
         table.container("latency", "Latency events, which are not recorded: see SLOWLOG.");
         table.add(
@@ -128,7 +132,7 @@ final class DiagnosisCommands {
                 Handler.answer((command, reply) -> reply.integer(0)));
     }
 
-    /** What {@code MEMORY DOCTOR} says about a heap. */
+    /** Returns the text of {@code MEMORY DOCTOR} for the given heap usage. */
     static String advice(long used, long most) {
         return used > most / 10 * 9
                 ? "The heap is nearly full, perhaps with garbage: see INFO memory, and start all nodes with a larger one"

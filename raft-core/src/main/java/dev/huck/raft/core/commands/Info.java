@@ -27,13 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The text of {@code INFO}: the lines that clients and dashboards expect from Redis, RedisRaft's, and the machine's.
+ * Builds the reply to {@code INFO}: the fields that clients and dashboards expect from Redis, RedisRaft's fields, and
+ * the state machine's own fields.
  */
 final class Info {
     private static final Logger LOG = LoggerFactory.getLogger(Info.class);
 
     private static final Set<String> EVERYTHING = Set.of("all", "everything");
-    /** Long, so it is shown only on request, as in Redis. */
+    /** This section is long, so it is shown only on request, as in Redis. */
     private static final String COMMANDS = "Commandstats";
 
     private final Environment env;
@@ -66,7 +67,7 @@ final class Info {
         this.started = env.nanoTime();
     }
 
-    /** Machine stage. */
+    /** Returns the requested sections. Called only on the state machine thread. */
     String text(Command command, ClientCommands client) {
         Set<String> wanted = new HashSet<>();
         for (int i = 0; i < command.count(); i++) {
@@ -91,7 +92,8 @@ final class Info {
         sections.put("Server", lines(line -> server(status, line)));
         sections.put("Clients", lines(line -> clients(client, line)));
         sections.put("Memory", lines(this::memory));
-        // Clients that wait until the server has loaded its data thus wait until the machine is rebuilt.
+        // Report loading while the state machine is rebuilt, so that clients that wait for Redis to load its data wait
+        // for the rebuild.
         sections.put(
                 "Persistence",
                 lines(line -> line.accept("loading", client.machines().suspect() == null ? 0 : 1)));

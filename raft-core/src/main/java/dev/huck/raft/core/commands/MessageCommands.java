@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Redis's publish and subscribe, and {@code MONITOR}. A machine may have commands of the same names, which then take
- * precedence: these were added after the first release.
+ * Redis's publish/subscribe commands, and {@code MONITOR}. If the state machine has commands of the same names, those
+ * take precedence, because the built-in commands were added after the first release.
  */
 final class MessageCommands {
     private static final String[] SUBSCRIBING = {"pubsub", "noscript", "loading", "stale", "while_subscribed"};

@@ -17,8 +17,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Uhaha's commands without a prefix. A machine may have commands of the same names, which then take precedence: these
- * were added after the first release.
+ * {@code VERSION}, {@code MACHINE}, {@code BARRIER} and {@code SHUTDOWN}, as in the Go framework Uhaha. If the state
+ * machine has commands of the same names, those take precedence, because the built-in commands were added after the
+ * first release.
  */
 final class ProgramCommands {
     private final Environment environment;
@@ -75,7 +76,10 @@ final class ProgramCommands {
                 this::shutDown);
     }
 
-    /** With Redis's arguments, none of which means anything here: everything acknowledged is stored. */
+    /**
+     * Stops the node. Redis's arguments are accepted but have no effect, because every acknowledged write is already
+     * stored.
+     */
     private void shutDown(ClientCommands client, Command command) {
         for (int i = 0; i < command.count(); i++) {
             if (command.is(i, "abort")) {
@@ -105,7 +109,10 @@ final class ProgramCommands {
         return Instant.EPOCH.plusNanos(nanos).toString();
     }
 
-    /** Closing a session that does not exist is a write that changes nothing, which every released version knows. */
+    /**
+     * Implements the barrier by closing a session that does not exist: a write that changes nothing, and that every
+     * released version supports.
+     */
     private void barrier(ClientCommands asking, Command command) {
         asking.answerLater(
                 () -> {

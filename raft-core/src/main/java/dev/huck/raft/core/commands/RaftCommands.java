@@ -15,7 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** Finn's cluster commands, with Finn's replies. */
+/**
+ * The cluster commands of the Go framework Finn, such as {@code RAFTADDPEER} and {@code RAFTLEADER}, with Finn's
+ * replies.
+ */
 final class RaftCommands {
     private final Cluster cluster;
 
@@ -66,8 +69,8 @@ final class RaftCommands {
     }
 
     /**
-     * Handles a command that answers OK when what it started has completed. It starts after all earlier commands are
-     * answered, so that a snapshot covers the writes sent before it.
+     * Creates a handler that starts an operation and replies OK when it completes. The operation starts after the
+     * connection's earlier commands are answered, so that a snapshot covers the writes sent before it.
      */
     static Handler later(Function<Command, CompletionStage<?>> begin) {
         return (client, command) ->

@@ -12,7 +12,10 @@ import dev.huck.raft.core.service.ClientCommands;
 import java.time.Duration;
 import java.util.Locale;
 
-/** {@code RAFT INDEX} and {@code RAFT READ}: what a connection has seen, and how it reads. */
+/**
+ * {@code RAFT INDEX}, which returns the highest log index that a connection has seen, and {@code RAFT READ}, which sets
+ * the connection's read consistency.
+ */
 final class ReadCommands {
     private ReadCommands() {}
 
@@ -20,7 +23,7 @@ final class ReadCommands {
         table.add(
                 CommandSpec.of("raft|index", Arity.arity(1))
                         .help("Returns the highest log index that the replies on this connection reflect."),
-                // Answered in its turn, as it counts the replies before it.
+                // Answered after the earlier commands, because the index must reflect their replies.
                 (client, command) ->
                         client.answerOnMachine(reply -> reply.integer(client.highestIndexWritten()), command));
         table.add(
@@ -37,7 +40,8 @@ final class ReadCommands {
 
     private static void read(ClientCommands client, Command command) {
         client.setReading(options(command));
-        // Takes no memory, so it is not refused when memory is short: it has already taken effect.
+        // This reply needs no memory, so it is never refused under memory pressure; the setting has already taken
+        // effect.
         client.reply(Reply::ok);
     }
 

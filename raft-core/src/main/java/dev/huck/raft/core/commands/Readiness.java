@@ -16,11 +16,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether this node can serve clients, and {@code RAFT READY}, by which load balancers ask that know nothing of HTTP. Looks
- * only at what this node knows, so that a check never waits for another one.
+ * Checks whether this node can serve clients, and implements {@code RAFT READY} for load balancers that can't use HTTP.
+ * The check uses only local state, so it never waits for another node.
  */
 public final class Readiness {
-    /** Committed entries that a node which keeps up never has waiting. */
+    /**
+     * The number of committed but unapplied entries above which the node is not ready; a node that keeps up never
+     * reaches it.
+     */
     private static final long MOST_BEHIND = 5_000;
 
     private Readiness() {}
@@ -60,9 +63,9 @@ public final class Readiness {
     }
 
     /**
-     * Looks at everything.
+     * Runs all readiness checks: node, cluster, leader, log and state machine.
      *
-     * @param suspect why the machine can't be trusted; null if it can
+     * @param suspect the reason why the state machine can't be trusted; null if it can
      */
     public static Health of(Cluster cluster, @Nullable String suspect) {
         NodeStatus status = cluster.status();

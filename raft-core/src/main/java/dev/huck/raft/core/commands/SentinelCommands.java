@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/** {@code SENTINEL}: every node answers like a Redis Sentinel that watches this cluster, so clients of Sentinel find the leader. */
+/**
+ * {@code SENTINEL}: every node answers like a Redis Sentinel that monitors this cluster, so that Sentinel clients find
+ * the leader.
+ */
 final class SentinelCommands {
     private final Topology topology;
     private final Options options;
@@ -67,14 +70,14 @@ final class SentinelCommands {
         return CommandSpec.of("sentinel|" + name, Arity.arity(arguments), "loading", "stale");
     }
 
-    /** Adds a subcommand with the master's name. */
+    /** Declares a subcommand whose argument is the master's name. */
     private void add(CommandRegistry.Builder<Handler> table, String name, String help, BiConsumer<Look, Reply> answer) {
         boolean addressOnly = name.startsWith("get-");
         table.add(spec(name, 2).help(help, "master-name"), Handler.answer((command, reply) -> {
             if (command.string(1).equals(Subscriptions.MASTER)) {
                 if (!addressOnly) {
-                    // For the next answer: clients ask on their way to a new leader, and must not wait for the dead
-                    // one.
+                    // Poll the members for the next reply only: clients ask while looking for a new leader, and must
+                    // not wait for the dead leader to time out.
                     var unused = topology.callRoll();
                 }
                 answer.accept(topology.look(), reply);
@@ -91,7 +94,9 @@ final class SentinelCommands {
         fields.forEach((name, value) -> ClusterCommands.field(name, value.toString(), reply));
     }
 
-    /** What Sentinel says of any node; times are those of a node that has just answered. */
+    /**
+     * Returns the fields that Sentinel reports for every node. The times are those of a node that has just answered.
+     */
     private Map<String, Object> details(String name, Place place, String flags) {
         long down = options.electionTimeoutMin().toMillis();
         Map<String, Object> fields = new LinkedHashMap<>();
@@ -167,7 +172,7 @@ final class SentinelCommands {
         return look.status.members().stream().filter(MemberInfo::voter).count() / 2 + 1;
     }
 
-    /** A node that knows a leader has heard from one that a majority follows. */
+    /** Answers {@code SENTINEL CKQUORUM}. A known leader implies a quorum, because a majority follows that leader. */
     private void quorum(Look look, Reply reply) {
         if (!look.isLed()) {
             throw new CommandException(

@@ -19,7 +19,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 
-/** {@code RAFT LEADER}, {@code RAFT INFO} and {@code RAFT SERVER}, with Uhaha's arguments and replies. */
+/**
+ * {@code RAFT LEADER}, {@code RAFT INFO} and {@code RAFT SERVER}, with the arguments and replies of the Go framework
+ * Uhaha.
+ */
 final class ServerCommands {
     private final Cluster cluster;
 
@@ -71,9 +74,9 @@ final class ServerCommands {
     }
 
     private void add(ClientCommands client, Command command) {
-        given(command, 2); // A node brings its own id.
+        given(command, 2); // The id argument is ignored, because a joining node keeps its own id.
         String named = given(command, 3);
-        String address = named.startsWith(":") ? "127.0.0.1" + named : named; // as in -a and -j
+        String address = named.startsWith(":") ? "127.0.0.1" + named : named; // a bare :port means 127.0.0.1, as in the options -a and -j
         boolean learner = command.count() == 5 && command.is(4, "nonvoter");
         if (command.count() == 5 && !learner && !command.is(4, "voter")) {
             throw new CommandException("ERR syntax error: RAFT SERVER ADD id address [VOTER|NONVOTER]");

@@ -6,7 +6,7 @@ import dev.huck.raft.api.CommandSpec;
 import dev.huck.raft.core.entry.SessionTag;
 import dev.huck.raft.core.service.ClientCommands;
 
-/** {@code RAFT SESSION}: lets any client repeat commands that take effect only once. */
+/** {@code RAFT SESSION}: lets any client retry a command while the command takes effect only once. */
 final class SessionCommands {
     private SessionCommands() {}
 

@@ -14,13 +14,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Counts the keys of a slot with the machine's own {@code SCAN}, so that other commands get their turn in between. */
+/**
+ * Counts the keys of a hash slot with the state machine's {@code SCAN} command, so that other commands can run between
+ * the batches.
+ */
 final class SlotCount {
     private static final String AT_ONCE = "1000";
 
     private final Client client;
     private final int slot;
-    /** A scan may return a key more than once. */
+    /** The keys found so far; a set, because a scan may return a key more than once. */
     private final Set<ByteBuffer> found = new HashSet<>();
 
     private final CompletableFuture<Consumer<Reply>> done = new CompletableFuture<>();
@@ -35,7 +38,7 @@ final class SlotCount {
         return done;
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // the end is in what it runs
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback completes the result
     private void scan(String cursor) {
         client.send(Consistency.LOW, Command.of("SCAN", cursor, "COUNT", AT_ONCE))
                 .whenComplete((result, failure) -> {

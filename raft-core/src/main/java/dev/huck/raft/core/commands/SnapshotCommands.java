@@ -26,8 +26,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code RAFT SNAPSHOT}: takes snapshots and hands them out as backups. A snapshot's id is looked up among those that
- * exist, and never becomes part of a path.
+ * {@code RAFT SNAPSHOT}: takes snapshots and returns them as backups. A snapshot id from a client is looked up among
+ * the existing snapshots, and never becomes part of a file path.
  */
 final class SnapshotCommands {
     private final Cluster cluster;
@@ -35,7 +35,7 @@ final class SnapshotCommands {
     private final Environment environment;
     private final Path directory;
     private final long longestPart;
-    /** Created by the first command that reads a snapshot. */
+    /** The thread that reads snapshot files, created by the first command that needs it. */
     private @Nullable Stage reading;
 
     SnapshotCommands(Cluster cluster, SnapshotFiles files, Environment environment, Path directory, long longestPart) {
@@ -78,7 +78,10 @@ final class SnapshotCommands {
                 this::read);
     }
 
-    /** Redis's words for it: backup scripts use them, and then {@code LASTSAVE}. Every acknowledged write is stored without them. */
+    /**
+     * Declares Redis's snapshot commands, which backup scripts use together with {@code LASTSAVE}. Acknowledged writes
+     * are durable without these commands.
+     */
     void declareSave(CommandRegistry.Builder<Handler> table) {
         table.add(
                 CommandSpec.of("save", Arity.arity(0), "admin", "noscript", "no_async_loading", "no_multi")
@@ -103,7 +106,10 @@ final class SnapshotCommands {
                 command);
     }
 
-    /** A snapshot with all that is applied by now. The first may not be that: a request joins one that is being written. */
+    /**
+     * Returns a snapshot that covers all entries applied so far. It may take two attempts, because the first request
+     * may join an older snapshot that is still being written.
+     */
     private CompletionStage<SnapshotInfo> upToDate() {
         long applied = cluster.status().appliedIndex();
         return take(applied)
@@ -111,7 +117,7 @@ final class SnapshotCommands {
                         first -> covers(first, applied) ? CompletableFuture.completedFuture(first) : take(applied));
     }
 
-    /** A refusal does not matter if the newest snapshot is what was asked for. */
+    /** Requests a snapshot. A failure is ignored if the newest snapshot already covers the given index. */
     private CompletionStage<SnapshotInfo> take(long applied) {
         return cluster.snapshot().handle((index, failure) -> {
             SnapshotInfo newest = files.newest();

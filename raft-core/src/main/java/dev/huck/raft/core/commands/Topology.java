@@ -19,23 +19,23 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cluster in the words of Redis: the leader is the master, and all others are its replicas. While nobody leads, the last
- * leader counts as the master, as in Redis until another one has taken over.
+ * Describes the cluster in Redis's terms: the leader is the master, and all other members are its replicas. While there
+ * is no leader, the last leader counts as the master, as in Redis before a failover completes.
  */
 final class Topology {
     /**
-     * A node.
+     * A member of the cluster as Redis clients see it.
      *
-     * @param id 40 hexadecimal digits, which never change
-     * @param applied what it has applied, as far as this node knows
-     * @param isSilent whether it does not answer, as far as this node knows
+     * @param id the Redis node id: 40 hexadecimal digits, which never change
+     * @param applied the member's applied index, as far as this node knows
+     * @param isSilent whether the member is unresponsive, as far as this node knows
      */
     record Place(String id, String host, int port, long applied, boolean isSelf, boolean isSilent) {}
 
     private final Options options;
     private final Cluster cluster;
     private final Absences absences;
-    /** The last one that was known. */
+    /** The address of the last known leader. */
     private volatile @Nullable String leader;
 
     Topology(Options options, Cluster cluster, LongSupplier clock) {
@@ -44,7 +44,7 @@ final class Topology {
         this.absences = new Absences(cluster, clock);
     }
 
-    /** What is known at one moment. */
+    /** A consistent view of the cluster's topology at one moment. */
     final class Look {
         final NodeStatus status = cluster.status();
         private final Set<String> absent = leads() ? Set.of() : absences.addresses();
@@ -83,7 +83,10 @@ final class Topology {
                     store != status.storeId() && (cluster.isSilent(store) || isAbsent(address)));
         }
 
-        /** The leader is heard from all the time, whatever an earlier roll call has found. */
+        /**
+         * Whether a member missed the last status poll. The leader never counts as absent, since this node hears from
+         * it continuously.
+         */
         private boolean isAbsent(String address) {
             return absent.contains(address) && !address.equals(status.leader().orElse(""));
         }
@@ -93,12 +96,12 @@ final class Topology {
             return status.role() == Role.LEADER;
         }
 
-        /** Whether somebody leads now. */
+        /** Whether the cluster currently has a known leader. */
         boolean isLed() {
             return leads() || status.leader().isPresent();
         }
 
-        /** This node. If it was removed from its cluster, it is nobody's replica. */
+        /** Returns this node, even if it has been removed from the cluster and is not among the replicas. */
         Place self() {
             return places.stream()
                     .filter(Place::isSelf)
@@ -115,7 +118,10 @@ final class Topology {
         return new Look();
     }
 
-    /** Finds out which members are silent, unless this node leads and knows; completed within a second. */
+    /**
+     * Polls the members to find the unresponsive ones, unless this node is the leader and already knows them; completes
+     * within a second.
+     */
     CompletionStage<Void> callRoll() {
         return cluster.status().role() == Role.LEADER ? CompletableFuture.completedFuture(null) : absences.refresh();
     }
@@ -125,14 +131,14 @@ final class Topology {
     }
 
     /**
-     * The members that did not answer the last roll call. Only the leader hears from all members by itself, so the other nodes
-     * have to ask. They do that only while clients want to know, and at most once a second. Thread-safe.
+     * The members that did not answer the last status poll. Only the leader hears from all members anyway, so the other
+     * nodes have to poll. They poll only while clients ask for the topology, and at most once a second. Thread-safe.
      */
     private static final class Absences {
         private static final long PAUSE = TimeUnit.SECONDS.toNanos(1);
-        /** How long a result counts. Clients that ask more often than this never wait for a roll call. */
+        /** How long a poll's result stays valid. Clients that ask more often than this never wait for a poll. */
         private static final long VALID = TimeUnit.SECONDS.toNanos(5);
-        /** The states of {@link Cluster#peers} that are not roles. */
+        /** The member states returned by {@link Cluster#peers} that mean that the member did not answer properly. */
         private static final Set<String> ABSENT = Set.of("Timeout", "Invalid");
 
         private record Result(Set<String> addresses, long at) {}
@@ -147,16 +153,16 @@ final class Topology {
             this.clock = clock;
         }
 
-        /** Their addresses; empty if there has been no roll call lately. */
+        /** Returns the addresses of the unresponsive members; empty if there is no recent poll. */
         Set<String> addresses() {
             Result result = last;
             return result != null && isYounger(result, VALID) ? result.addresses : Set.of();
         }
 
         /**
-         * Begins a roll call if one is due.
+         * Starts a status poll if one is due.
          *
-         * @return completed when there is a result that counts, which takes a second at most
+         * @return completes when a valid result exists, which takes at most a second
          */
         synchronized CompletionStage<Void> refresh() {
             Result result = last;

@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Settings of Redis that have no effect here: Huck's programs have their own ways and limits. Clients and Redis's tests set
- * them and put the old value back, so they are remembered until the node stops.
+ * Redis settings that have no effect in Huck, which has its own encodings and limits. Clients and Redis's tests set
+ * them and later restore the old value, so the values are remembered until the node stops.
  */
 final class UnusedSettings {
-    /** Each name with an older one of the same setting. */
+    /** Maps the name of a setting to its older alias. */
     private static final Map<String, String> ALIASES = Map.of(
             "hash-max-listpack-entries", "hash-max-ziplist-entries",
             "hash-max-listpack-value", "hash-max-ziplist-value",
@@ -46,16 +46,16 @@ final class UnusedSettings {
         return values.containsKey(name);
     }
 
-    /** All of them, with both names of those that have two. */
+    /** Returns all ignored settings, including their aliases. */
     synchronized Map<String, String> all() {
         return new HashMap<>(values);
     }
 
     /**
-     * Prepares a change.
+     * Validates a new value for a setting.
      *
-     * @return carries it out
-     * @throws IllegalArgumentException if a number is needed
+     * @return the action that applies the change
+     * @throws IllegalArgumentException if the setting needs an integer and the value is not one
      */
     Runnable change(String name, String value) {
         if (!name.equals("sanitize-dump-payload") && !value.matches("-?\\d{1,18}")) {

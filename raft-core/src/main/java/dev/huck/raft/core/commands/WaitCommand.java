@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * {@code WAIT}. A write is only answered once a majority has it, so this seldom has anything to wait for: only if more nodes
- * are wanted than that, and then the leader knows which ones have applied it.
+ * Redis's {@code WAIT} command. A write is answered only once a majority has it, so {@code WAIT} blocks only if the
+ * client asks for more replicas than that; the leader then counts the members that have applied the write.
  */
 final class WaitCommand {
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);

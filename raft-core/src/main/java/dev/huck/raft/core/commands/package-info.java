@@ -1,2 +1,2 @@
-/** The commands that every node answers itself, whatever its machine. */
+/** The built-in commands, which every node answers itself, whichever state machine it runs. */
 package dev.huck.raft.core.commands;

@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** The commands of every node, reply by reply. */
+/** Checks the exact replies of the built-in commands. */
 final class BuiltInsTest {
     private Shell shell;
     private Guest client;
@@ -244,7 +244,7 @@ final class BuiltInsTest {
         assertTrue(client.send("INFO persistence").received().contains("loading:1"));
     }
 
-    /** Declares one command. */
+    /** A state machine that declares exactly one command. */
     private record Declares(String name) implements Machine {
         @Override
         public CommandTable commands() {
@@ -316,7 +316,10 @@ final class BuiltInsTest {
         assertTrue(shell.loop.told.contains("shutdown"));
     }
 
-    /** They were added after the first release, and a machine may have had them before. */
+    /**
+     * These built-in commands were added after the first release, so an existing state machine may already use their
+     * names.
+     */
     @Test
     void commandsThatTheMachineHasTooAreLeftToIt() throws IOException {
         for (Machine machine : List.of(new Declares("version"), new Free(command -> true), new Free(command -> {
@@ -332,7 +335,7 @@ final class BuiltInsTest {
         assertTrue(shell.builtIns.lookUp(Command.of("version")).isBuiltIn());
     }
 
-    /** It would never see them: nobody could manage users, for example. */
+    /** Otherwise the built-in commands would be unreachable, and no operator could manage users, for example. */
     @Test
     void aMachineThatAnswersWhatItDoesNotKnowWithAnErrorLeavesTheNodeItsCommands() {
         shell.builtIns.check(new Replies(name -> name.equals("version") ? "OK" : "ERR unknown command '" + name + "'"));
@@ -356,7 +359,7 @@ final class BuiltInsTest {
         assertTrue(line.startsWith("the machine accepts every command, including some of the node's: acl, "), line);
     }
 
-    /** Answers at once, with an error if the text begins with ERR. */
+    /** A state machine that replies at once with a given text, as an error if the text begins with ERR. */
     private record Replies(UnaryOperator<String> text) implements Machine {
         @Override
         public void command(Applier applier, Command command) {
@@ -397,7 +400,7 @@ final class BuiltInsTest {
             case "time", "note" -> true;
             default -> throw CommandException.unknown(command);
         });
-        shell.builtIns.check(clashing); // Older programs go on working.
+        shell.builtIns.check(clashing); // By default there is only a warning, so that older programs keep working.
         Shell strict = new Shell(Options.builder().refusesHiddenCommands(true).build());
         HuckException.StartFailed refused =
                 assertThrows(HuckException.StartFailed.class, () -> strict.builtIns.check(clashing));

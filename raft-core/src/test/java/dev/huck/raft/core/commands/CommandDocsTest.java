@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** COMMAND in the shapes that clients parse. */
+/** Checks that the replies of {@code COMMAND} have the structure that Redis clients parse. */
 final class CommandDocsTest {
     private static final String GET = "$get :1 %s1 +readonly :0 :0 :0 %s2 +@read +@slow *0 *0 *0";
     private Shell shell;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code ACL GENPASS}. */
+/** Tests the passwords that {@code ACL GENPASS} generates. */
 final class GenPassTest {
     private final Guest client;
 

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How clients of Redis Cluster and Redis Sentinel find the leader. The cluster has two nodes; this is the first. */
+/**
+ * Tests the commands with which Redis Cluster and Sentinel clients find the leader. The cluster has two nodes, and the
+ * node under test is the first.
+ */
 final class LeaderCommandsTest {
     private static final String ONE = "0000000000000001000000000000000000000000";
     private static final String TWO = "0000000000000002000000000000000000000000";

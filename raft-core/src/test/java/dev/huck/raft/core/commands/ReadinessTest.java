@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReadinessTest {
-    /** Load balancers then send clients elsewhere, while the node still serves those that it has. */
+    /** Load balancers then send new clients elsewhere, while the node still serves its connected clients. */
     @Test
     void nodeThatIsStoppingIsNotReady() throws IOException {
         Shell shell = new Shell(new MemoryDisk());

@@ -8,7 +8,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** {@code SAVE} promises a snapshot with everything that was applied before it, and no more than that. */
+/** {@code SAVE} guarantees a snapshot of all entries applied before it, but not of later entries. */
 final class SnapshotCommandsTest {
     private Shell shell;
     private Shell.Guest client;
