@@ -1,9 +1,9 @@
 package dev.huck.log.chronicle;
 
+import dev.huck.raft.api.internal.AbstractLogStore;
 import dev.huck.raft.api.spi.LogDirectory;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.api.spi.LogStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -11,7 +11,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,29 +20,23 @@ import org.slf4j.LoggerFactory;
  * A log in Chronicle queues. Everything is a record appended at the end: entries, and the log's bounds when one of them
  * moves. Data that a record has made obsolete is deleted in whole segments, once that record is synced.
  */
-final class ChronicleLogStore implements LogStore {
+final class ChronicleLogStore extends AbstractLogStore {
     private static final Logger LOG = LoggerFactory.getLogger(ChronicleLogStore.class);
 
     // Each sync deletes at most this many segments, so that none takes long.
     private static final int DELETED_AT_ONCE = 2;
 
     private final Path directory;
-    private final LogDirectory directoryLock;
     private final SyncedMark mark;
     private final Disk disk;
     private final LogWriter writer;
-
-    // One thread makes all changes; this is for close(), which another thread may call.
-    private final ReentrantLock changes = new ReentrantLock();
 
     // Older than the one being written, oldest first; read to determine the size.
     private final CopyOnWriteArrayList<Segment> older;
     private boolean mayDelete = true;
     private boolean deletionFailed;
 
-    private volatile boolean closed;
     volatile LogView log;
-    private volatile @Nullable Throwable failure;
 
     private ChronicleLogStore(
             Path directory,
@@ -53,8 +46,8 @@ final class ChronicleLogStore implements LogStore {
             LogWriter writer,
             CopyOnWriteArrayList<Segment> older,
             LogView log) {
+        super(directory, directoryLock);
         this.directory = directory;
-        this.directoryLock = directoryLock;
         this.mark = mark;
         this.disk = disk;
         this.writer = writer;
@@ -73,21 +66,15 @@ final class ChronicleLogStore implements LogStore {
         Path real = LogDirectory.make(directory);
         LogDirectory.checkUsable(real, LogDirectory.LOCK, SyncedMark.FILE);
         SyncedMark.create(real);
-        LogDirectory lock = LogDirectory.lock(real);
-        SyncedMark mark = null;
-        ChronicleLogStore store = null;
-        try {
-            mark = SyncedMark.open(real);
-            store = open(real, lock, mark, disk, segmentBytes);
-            return store;
-        } finally {
-            if (store == null) {
-                if (mark != null) {
-                    mark.close();
-                }
-                lock.close();
+        return lockAndOpen(real, lock -> {
+            SyncedMark mark = SyncedMark.open(real);
+            try {
+                return open(real, lock, mark, disk, segmentBytes);
+            } catch (IOException | RuntimeException | Error e) {
+                mark.close();
+                throw e;
             }
-        }
+        });
     }
 
     private static ChronicleLogStore open(
@@ -148,73 +135,38 @@ final class ChronicleLogStore implements LogStore {
     }
 
     @Override
-    public void append(List<LogEntry> entries) throws IOException {
-        changes.lock();
-        try {
-            checkUsable();
-            last().checkFollowedBy(entries);
-            Segment before = writer.segment();
-            change(() -> {
-                begin();
-                LogView view = log;
-                for (LogEntry entry : entries) {
-                    if (writer.isFull()) {
-                        roll(view);
-                    }
-                    view = writer.append(view, new LogPosition(entry.index(), entry.term()), entry.payload());
+    protected void doAppend(List<LogEntry> entries) throws IOException {
+        Segment before = writer.segment();
+        change(() -> {
+            begin();
+            LogView view = log;
+            for (LogEntry entry : entries) {
+                if (writer.isFull()) {
+                    roll(view);
                 }
-                return view;
-            });
-            // Starting a segment syncs the log's bounds, in case nobody asks for a sync for a long time.
-            if (writer.segment() != before) {
-                deleteSegments(DELETED_AT_ONCE);
+                view = writer.append(view, new LogPosition(entry.index(), entry.term()), entry.payload());
             }
-        } finally {
-            changes.unlock();
+            return view;
+        });
+        // Starting a segment syncs the log's bounds, in case nobody asks for a sync for a long time.
+        if (writer.segment() != before) {
+            deleteSegments(DELETED_AT_ONCE);
         }
     }
 
     @Override
-    public void truncateSuffix(long from) throws IOException {
-        changes.lock();
-        try {
-            checkUsable();
-            if (from <= base().index()) {
-                throw new IllegalArgumentException("can't drop entry " + from + ": the base is " + base().index());
-            }
-            if (from <= last().index()) {
-                moveEnds(base(), log.position(from - 1));
-            }
-        } finally {
-            changes.unlock();
-        }
+    protected void doTruncateSuffix(long from) throws IOException {
+        moveEnds(base(), log.position(from - 1));
     }
 
     @Override
-    public void truncatePrefix(long through) throws IOException {
-        changes.lock();
-        try {
-            checkUsable();
-            if (through > last().index()) {
-                throw new IllegalArgumentException("can't drop entry " + through + ": the last is " + last().index());
-            }
-            if (through > base().index()) {
-                moveEnds(log.position(through), last());
-            }
-        } finally {
-            changes.unlock();
-        }
+    protected void doTruncatePrefix(long through) throws IOException {
+        moveEnds(log.position(through), last());
     }
 
     @Override
-    public void reset(LogPosition newBase) throws IOException {
-        changes.lock();
-        try {
-            checkUsable();
-            moveEnds(newBase, newBase);
-        } finally {
-            changes.unlock();
-        }
+    protected void doReset(LogPosition newBase) throws IOException {
+        moveEnds(newBase, newBase);
     }
 
     private void moveEnds(LogPosition base, LogPosition last) throws IOException {
@@ -227,19 +179,13 @@ final class ChronicleLogStore implements LogStore {
     }
 
     @Override
-    public void sync() throws IOException {
-        changes.lock();
-        try {
-            checkUsable();
-            change(() -> {
-                begin();
-                writer.sync(log);
-                return log;
-            });
-            deleteSegments(DELETED_AT_ONCE);
-        } finally {
-            changes.unlock();
-        }
+    protected void doSync() throws IOException {
+        change(() -> {
+            begin();
+            writer.sync(log);
+            return log;
+        });
+        deleteSegments(DELETED_AT_ONCE);
     }
 
     @Override
@@ -261,30 +207,24 @@ final class ChronicleLogStore implements LogStore {
 
     /** Deletes a few segments without live entries. A segment with any live entry stays. */
     @Override
-    public boolean shrink() throws IOException {
-        changes.lock();
-        try {
-            checkUsable();
+    protected boolean doShrink() throws IOException {
+        change(() -> {
+            begin();
+            writer.sync(log);
+            return log;
+        });
+        if (deleteSegments(DELETED_AT_ONCE)) {
+            return true;
+        }
+        // After the record that makes room.
+        if (log.runs().size() == 0 && !writer.isFresh()) {
             change(() -> {
-                begin();
-                writer.sync(log);
+                roll(log);
                 return log;
             });
-            if (deleteSegments(DELETED_AT_ONCE)) {
-                return true;
-            }
-            // After the record that makes room.
-            if (log.runs().size() == 0 && !writer.isFresh()) {
-                change(() -> {
-                    roll(log);
-                    return log;
-                });
-                return true;
-            }
-            return false;
-        } finally {
-            changes.unlock();
+            return true;
         }
+        return false;
     }
 
     private void roll(LogView view) throws IOException {
@@ -363,21 +303,9 @@ final class ChronicleLogStore implements LogStore {
     }
 
     @Override
-    public void close() throws IOException {
-        changes.lock();
+    protected void closeFiles() throws IOException {
         try {
-            if (!closed) {
-                closed = true;
-                closeAll();
-            }
-        } finally {
-            changes.unlock();
-        }
-    }
-
-    private void closeAll() throws IOException {
-        try {
-            if (failure == null) {
+            if (!hasFailed()) {
                 writer.repeatEnds(log);
             }
         } catch (IOException e) {
@@ -389,15 +317,11 @@ final class ChronicleLogStore implements LogStore {
         try {
             writer.close();
         } finally {
-            try {
-                for (Segment segment : older) {
-                    segment.close();
-                }
-                writer.segment().close();
-                mark.close();
-            } finally {
-                directoryLock.close();
+            for (Segment segment : older) {
+                segment.close();
             }
+            writer.segment().close();
+            mark.close();
         }
     }
 
@@ -410,27 +334,11 @@ final class ChronicleLogStore implements LogStore {
         try {
             log = change.make();
         } catch (IOException e) {
-            // After a failure the disk is not trusted again: the operating system may report success for data it has
-            // dropped.
-            failure = e;
+            markFailed(e);
             throw e;
         } catch (RuntimeException | Error e) {
-            failure = e;
+            markFailed(e);
             throw new IOException("changing the log " + directory + " failed: " + e.getMessage(), e);
-        }
-    }
-
-    private void checkUsable() throws IOException {
-        checkOpen();
-        Throwable first = failure;
-        if (first != null) {
-            throw new IOException("the log has failed and accepts no more changes: " + first.getMessage(), first);
-        }
-    }
-
-    private void checkOpen() throws IOException {
-        if (closed) {
-            throw new IOException("the log " + directory + " is closed");
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.huck.log.lmdb;
 
 import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.internal.AbstractLogStore;
 import dev.huck.raft.api.spi.LogDirectory;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
@@ -9,7 +10,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.lmdbjava.PutFlags;
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>Compaction moves the base at once. Later changes delete the old records, some with each, so that none takes long;
  * until then nobody sees them.
  */
-final class LmdbLogStore implements LogStore {
+final class LmdbLogStore extends AbstractLogStore {
     private static final Logger LOG = LoggerFactory.getLogger(LmdbLogStore.class);
 
     // A transaction's changed pages are kept in memory until it commits.
@@ -34,28 +34,22 @@ final class LmdbLogStore implements LogStore {
     private static final int MIN_DELETED = 512;
     private static final int MAX_DELETED = 5_000;
 
-    private final LogDirectory directoryLock;
     private final LmdbEnvironment environment;
     private final Durability durability;
     private final EntryCodec entryCodec;
     private final EndsCodec endsCodec;
     private final Truncations truncations = new Truncations();
 
-    // One thread makes all changes; this is for close(), which another thread may call.
-    private final ReentrantLock changes = new ReentrantLock();
-
-    private boolean closed;
     private boolean foundSynced;
     private @Nullable SmallerFile smaller;
     private boolean endChecked;
 
     // Both bounds in one object, so that nobody sees one from before a change and the other from after it.
     private volatile StoredLog stored;
-    private volatile @Nullable Throwable failure;
 
     private LmdbLogStore(
             LogDirectory directoryLock, LmdbEnvironment environment, Durability durability, StoredLog stored) {
-        this.directoryLock = directoryLock;
+        super(environment.file(), directoryLock);
         this.environment = environment;
         this.durability = durability;
         this.entryCodec = new EntryCodec(environment.file());
@@ -73,16 +67,12 @@ final class LmdbLogStore implements LogStore {
         LogDirectory.checkUsable(
                 real, LogDirectory.LOCK, LmdbEnvironment.DATA_FILE, LmdbEnvironment.LOCK_FILE, LastCommit.FILE);
         LastCommit.create(real);
-        LogDirectory lock = LogDirectory.lock(real);
-        try {
+        return lockAndOpen(real, lock -> {
             Natives.prepare(real);
             SmallerFile.delete(real);
             DamagedFile.replace(real, disk, mapSize);
             return open(lock, LmdbEnvironment.open(real, disk, durability, mapSize), durability);
-        } catch (IOException | RuntimeException | Error e) {
-            lock.close();
-            throw e;
-        }
+        });
     }
 
     static LogStore open(LogDirectory lock, LmdbEnvironment environment, Durability durability) throws IOException {
@@ -106,19 +96,12 @@ final class LmdbLogStore implements LogStore {
     }
 
     @Override
-    public void append(List<LogEntry> entries) throws IOException {
-        changes.lock();
-        try {
-            checkUsable();
-            last().checkFollowedBy(entries);
-            int from = 0;
-            while (from < entries.size()) {
-                int to = endOfTransaction(entries, from);
-                appendTransaction(entries.subList(from, to));
-                from = to;
-            }
-        } finally {
-            changes.unlock();
+    protected void doAppend(List<LogEntry> entries) throws IOException {
+        int from = 0;
+        while (from < entries.size()) {
+            int to = endOfTransaction(entries, from);
+            appendTransaction(entries.subList(from, to));
+            from = to;
         }
     }
 
@@ -160,76 +143,42 @@ final class LmdbLogStore implements LogStore {
     }
 
     @Override
-    public void truncateSuffix(long from) throws IOException {
-        changes.lock();
-        try {
-            checkUsable();
-            if (from <= base().index()) {
-                throw new IllegalArgumentException("can't drop entry " + from + ": the base is " + base().index());
+    protected void doTruncateSuffix(long from) throws IOException {
+        LogPosition newLast = position(from - 1);
+        truncate(from, transaction -> {
+            try (Records records = records(transaction)) {
+                records.deleteFrom(from);
             }
-            if (from <= last().index()) {
-                LogPosition newLast = position(from - 1);
-                truncate(from, transaction -> {
-                    try (Records records = records(transaction)) {
-                        records.deleteFrom(from);
-                    }
-                    Terms terms = stored.terms().before(from);
-                    return put(transaction, new StoredLog(base(), newLast, terms, stored.pending()));
-                });
-                if (smaller != null) {
-                    smaller.truncated(from);
-                }
-            }
-        } finally {
-            changes.unlock();
+            Terms terms = stored.terms().before(from);
+            return put(transaction, new StoredLog(base(), newLast, terms, stored.pending()));
+        });
+        if (smaller != null) {
+            smaller.truncated(from);
         }
     }
 
     @Override
-    public void truncatePrefix(long through) throws IOException {
-        changes.lock();
-        try {
-            checkUsable();
-            if (through > last().index()) {
-                throw new IllegalArgumentException("can't drop entry " + through + ": the last is " + last().index());
-            }
-            if (through > base().index()) {
-                LogPosition newBase = position(through);
-                change(transaction -> put(transaction, new StoredLog(newBase, last(), stored.terms(), true)));
-            }
-        } finally {
-            changes.unlock();
-        }
+    protected void doTruncatePrefix(long through) throws IOException {
+        LogPosition newBase = position(through);
+        change(transaction -> put(transaction, new StoredLog(newBase, last(), stored.terms(), true)));
     }
 
     @Override
-    public void reset(LogPosition newBase) throws IOException {
-        changes.lock();
-        try {
-            checkUsable();
-            truncate(0, transaction -> {
-                environment.entries().drop(transaction);
-                return put(transaction, StoredLog.empty(newBase));
-            });
-            dropSmaller();
-        } finally {
-            changes.unlock();
-        }
+    protected void doReset(LogPosition newBase) throws IOException {
+        truncate(0, transaction -> {
+            environment.entries().drop(transaction);
+            return put(transaction, StoredLog.empty(newBase));
+        });
+        dropSmaller();
     }
 
     @Override
-    public void sync() throws IOException {
-        changes.lock();
-        try {
-            checkUsable();
-            // At HIGH every completed change was synced by its commit, and a failed one has failed the store. But what
-            // was found when the log was opened may not be synced, no matter which process wrote it and at which level.
-            // Opening does not sync it: a failed opening is retried, and the next one would be told that all is well.
-            if (!foundSynced || durability != Durability.HIGH) {
-                syncEnvironment();
-            }
-        } finally {
-            changes.unlock();
+    protected void doSync() throws IOException {
+        // At HIGH every completed change was synced by its commit, and a failed one has failed the store. But what
+        // was found when the log was opened may not be synced, no matter which process wrote it and at which level.
+        // Opening does not sync it: a failed opening is retried, and the next one would be told that all is well.
+        if (!foundSynced || durability != Durability.HIGH) {
+            syncEnvironment();
         }
     }
 
@@ -248,7 +197,7 @@ final class LmdbLogStore implements LogStore {
                 foundSynced = true;
             }
         } catch (IOException | RuntimeException | Error e) {
-            fail(e);
+            markFailed(e);
             throw e;
         }
     }
@@ -266,21 +215,15 @@ final class LmdbLogStore implements LogStore {
 
     /** Deletes all records that were compacted away. Then, if most of the file is free, writes a shorter one. */
     @Override
-    public boolean shrink() throws IOException {
-        changes.lock();
-        try {
-            checkUsable();
-            if (stored.pending()) {
-                change(transaction -> {
-                    boolean more = deletePending(transaction, MAX_DELETED);
-                    return put(transaction, new StoredLog(base(), last(), stored.terms(), more));
-                });
-                return true;
-            }
-            return copyPiece();
-        } finally {
-            changes.unlock();
+    protected boolean doShrink() throws IOException {
+        if (stored.pending()) {
+            change(transaction -> {
+                boolean more = deletePending(transaction, MAX_DELETED);
+                return put(transaction, new StoredLog(base(), last(), stored.terms(), more));
+            });
+            return true;
         }
+        return copyPiece();
     }
 
     private boolean copyPiece() throws IOException {
@@ -305,7 +248,7 @@ final class LmdbLogStore implements LogStore {
         try {
             copy.takeOver();
         } catch (IOException | RuntimeException | Error e) {
-            fail(e);
+            markFailed(e);
             throw e;
         }
         return false;
@@ -324,21 +267,9 @@ final class LmdbLogStore implements LogStore {
     }
 
     @Override
-    public void close() throws IOException {
-        changes.lock();
-        try {
-            if (!closed) {
-                closed = true;
-                dropSmaller();
-                try {
-                    environment.close();
-                } finally {
-                    directoryLock.close();
-                }
-            }
-        } finally {
-            changes.unlock();
-        }
+    protected void closeFiles() throws IOException {
+        dropSmaller();
+        environment.close();
     }
 
     /**
@@ -389,27 +320,8 @@ final class LmdbLogStore implements LogStore {
         try {
             stored = environment.write(work);
         } catch (IOException | RuntimeException | Error e) {
-            fail(e);
+            markFailed(e);
             throw e;
-        }
-    }
-
-    /**
-     * After a failure the disk is not trusted again: the operating system may report success for data it has dropped.
-     */
-    private void fail(Throwable e) {
-        if (failure == null) {
-            failure = e;
-        }
-    }
-
-    private void checkUsable() throws IOException {
-        if (closed) {
-            throw new IOException("the log " + environment.file() + " is closed");
-        }
-        Throwable first = failure;
-        if (first != null) {
-            throw new IOException("the log has failed and accepts no more changes: " + first.getMessage(), first);
         }
     }
 }

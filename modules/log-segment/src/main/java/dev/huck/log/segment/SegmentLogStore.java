@@ -1,10 +1,10 @@
 package dev.huck.log.segment;
 
 import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.internal.AbstractLogStore;
 import dev.huck.raft.api.spi.LogDirectory;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.api.spi.LogStore;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -21,27 +20,21 @@ import org.jspecify.annotations.Nullable;
  * A log in segments. Entries are appended to the newest one. The bounds of the log are changed by starting another
  * segment, whose name records them.
  */
-final class SegmentLogStore implements LogStore {
-    private final LogDirectory lock;
+final class SegmentLogStore extends AbstractLogStore {
     private final SegmentFiles files;
     private final SyncedMark mark;
     private final boolean syncsEachWrite;
     private final SecureRandom random = new SecureRandom();
-
-    // One thread makes all changes; this is for close(), which another thread may call.
-    private final ReentrantLock changes = new ReentrantLock();
 
     /** What was found when the log was opened; null once it has been synced. */
     private @Nullable Recovery found;
 
     private @Nullable SegmentWriter writer;
     private volatile LogView log;
-    private volatile boolean closed;
-    private @Nullable Throwable failure;
 
     private SegmentLogStore(LogDirectory lock, SegmentFiles files, Durability durability) throws IOException {
+        super(files.directory, lock);
         Recovery recovery = Recovery.of(files.directory);
-        this.lock = lock;
         this.files = files;
         this.syncsEachWrite = durability == Durability.HIGH;
         this.found = recovery;
@@ -59,13 +52,9 @@ final class SegmentLogStore implements LogStore {
             throws IOException {
         Path real = LogDirectory.make(directory);
         LogDirectory.checkUsable(real, LogDirectory.LOCK, SyncedMark.FILE);
-        LogDirectory lock = LogDirectory.lock(real);
-        try {
-            return new SegmentLogStore(lock, new SegmentFiles(real, segmentBytes, disk, background), durability);
-        } catch (IOException | RuntimeException | Error e) {
-            lock.close();
-            throw e;
-        }
+        return lockAndOpen(
+                real,
+                lock -> new SegmentLogStore(lock, new SegmentFiles(real, segmentBytes, disk, background), durability));
     }
 
     @Override
@@ -79,9 +68,7 @@ final class SegmentLogStore implements LogStore {
     }
 
     @Override
-    public void append(List<LogEntry> entries) throws IOException {
-        checkUsable();
-        last().checkFollowedBy(entries);
+    protected void doAppend(List<LogEntry> entries) throws IOException {
         change(() -> {
             LogPosition last = last();
             for (LogEntry entry : entries) {
@@ -117,21 +104,13 @@ final class SegmentLogStore implements LogStore {
     }
 
     @Override
-    public void truncateSuffix(long from) throws IOException {
-        checkUsable();
-        if (from <= base().index()) {
-            throw new IllegalArgumentException("can't drop entry " + from + ": the base is " + base().index());
-        }
-        keep(base(), from > last().index() ? last() : position(from - 1));
+    protected void doTruncateSuffix(long from) throws IOException {
+        keep(base(), position(from - 1));
     }
 
     @Override
-    public void truncatePrefix(long through) throws IOException {
-        checkUsable();
-        if (through > last().index()) {
-            throw new IllegalArgumentException("can't drop entry " + through + ": the last is " + last().index());
-        }
-        keep(through <= base().index() ? base() : position(through), last());
+    protected void doTruncatePrefix(long through) throws IOException {
+        keep(position(through), last());
     }
 
     private LogPosition position(long index) throws IOException {
@@ -148,15 +127,11 @@ final class SegmentLogStore implements LogStore {
 
     /** Drops everything outside these bounds. */
     private void keep(LogPosition base, LogPosition last) throws IOException {
-        change(() -> {
-            if (!base.equals(base()) || !last.equals(last())) {
-                begin(base, last, last);
-            }
-        });
+        change(() -> begin(base, last, last));
     }
 
     @Override
-    public void reset(LogPosition base) throws IOException {
+    protected void doReset(LogPosition base) throws IOException {
         change(() -> begin(base, base, base));
     }
 
@@ -218,7 +193,7 @@ final class SegmentLogStore implements LogStore {
     }
 
     @Override
-    public void sync() throws IOException {
+    protected void doSync() throws IOException {
         change(() -> {
             if (writer == null && !log.segments().isEmpty()) {
                 begin(base(), last(), last()); // Its name asserts that everything before it is synced.
@@ -249,69 +224,33 @@ final class SegmentLogStore implements LogStore {
 
     /** Deletes files without live entries, which are otherwise kept for reuse. */
     @Override
-    public boolean shrink() throws IOException {
-        boolean[] more = new boolean[1];
+    protected boolean doShrink() throws IOException {
         change(() -> {
             vouch();
             files.deleteOne(0);
-            more[0] = files.hasSpare();
         });
-        return more[0];
+        return files.hasSpare();
     }
 
     @Override
-    public void close() throws IOException {
-        changes.lock();
-        try {
-            if (!closed) {
-                closed = true;
-                files.close();
-                try (lock;
-                        mark) {
-                    if (writer != null) {
-                        writer.close();
-                    }
-                }
+    protected void closeFiles() throws IOException {
+        files.close();
+        try (mark) {
+            if (writer != null) {
+                writer.close();
             }
-        } finally {
-            changes.unlock();
         }
     }
 
-    /** A change that is possible. Any failure is final. */
-    private interface Change {
-        void make() throws IOException;
-    }
-
-    private void change(Change change) throws IOException {
-        changes.lock();
+    /** Runs an operation on the files. If the operation fails, the store accepts no more changes. */
+    private void change(WriteOperation operation) throws IOException {
         try {
-            checkUsable();
-            try {
-                change.make();
-            } catch (IOException | RuntimeException | Error e) {
-                // The disk is not trusted again: the operating system may report success for data it has dropped.
-                failure = e;
-                boolean isFull = files.directory.toFile().getUsableSpace() < SegmentWriter.MOST_AT_ONCE;
-                throw new IOException(
-                        (isFull ? "disk full: " : "") + "writing " + files.directory + " failed: " + e.getMessage(), e);
-            }
-        } finally {
-            changes.unlock();
-        }
-    }
-
-    /** Called before a change is looked at, too: a log that has failed says so, whatever is asked of it. */
-    private void checkUsable() throws IOException {
-        checkOpen();
-        if (failure != null) {
-            throw new IOException("the log has failed and accepts no more changes: " + failure.getMessage(), failure);
-        }
-    }
-
-    private void checkOpen() throws IOException {
-        if (closed) {
-            throw new IOException("the log " + files.directory + " is closed");
+            operation.run();
+        } catch (IOException | RuntimeException | Error e) {
+            markFailed(e);
+            boolean isFull = files.directory.toFile().getUsableSpace() < SegmentWriter.MOST_AT_ONCE;
+            throw new IOException(
+                    (isFull ? "disk full: " : "") + "writing " + files.directory + " failed: " + e.getMessage(), e);
         }
     }
 }

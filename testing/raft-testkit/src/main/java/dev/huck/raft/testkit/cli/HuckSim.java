@@ -111,10 +111,9 @@ public final class HuckSim implements Callable<Integer> {
 
     @Option(
             names = "--known",
-            description =
-                    "with --planted: first try the seeds listed in testing/raft-testkit/tables/planted-bugs.md;"
-                            + " if the bug is found, skip"
-                            + " the others")
+            description = "with --planted: first try the seeds listed in testing/raft-testkit/tables/planted-bugs.md;"
+                    + " if the bug is found, skip"
+                    + " the others")
     private boolean known;
 
     @Option(
@@ -289,7 +288,9 @@ public final class HuckSim implements Callable<Integer> {
         if (known && report != null) {
             throw wrong("--report lists the first seed that finds each bug, so it can't be combined with --known");
         }
-        return (known ? run.with(home().resolve("testing/raft-testkit/tables/planted-bugs.md")) : run).run(bug, report) ? 0 : 1;
+        return (known ? run.with(home().resolve("testing/raft-testkit/tables/planted-bugs.md")) : run).run(bug, report)
+                ? 0
+                : 1;
     }
 
     private PlantedRun plantedRun() {
