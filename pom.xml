@@ -110,6 +110,7 @@
     <picocli.version>4.7.7</picocli.version>
     <redisson.version>4.8.0</redisson.version>
     <redis-replicator.version>3.11.0</redis-replicator.version>
+    <selenium.version>4.53.0</selenium.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml.version>2.6</snakeyaml.version>
     <spring-boot.version>3.5.16</spring-boot.version>
@@ -309,6 +310,11 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.seleniumhq.selenium</groupId>
+        <artifactId>selenium-chrome-driver</artifactId>
+        <version>${selenium.version}</version>
       </dependency>
       <dependency>
         <groupId>org.yaml</groupId>

@@ -1,6 +1,7 @@
 /** The program {@code bin/huck-log}, which inspects and changes the directory of a stopped node. */
 @org.jspecify.annotations.NullMarked
 module dev.huck.log.tool {
+    requires com.fasterxml.jackson.core;
     requires dev.huck.raft.api;
     requires info.picocli;
     requires static org.jspecify;

@@ -1,12 +1,16 @@
 package dev.huck.log.tool;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.StringJoiner;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -14,65 +18,54 @@ import org.jspecify.annotations.Nullable;
 final class Json {
     private Json() {}
 
-    static String of(@Nullable Object value) {
-        if (value instanceof Record made) {
-            return ofRecord(made);
+    static String of(Object value) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = new JsonFactory().createGenerator(text)) {
+            write(json, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("can't read a record that is not public", e);
         }
-        if (value instanceof Map<?, ?> map) {
-            StringJoiner members = new StringJoiner(",", "{", "}");
-            new TreeMap<>(map).forEach((name, member) -> members.add(quoted(name.toString()) + ":" + of(member)));
-            return members.toString();
-        }
-        if (value instanceof Collection<?> list) {
-            StringJoiner elements = new StringJoiner(",", "[", "]");
-            list.forEach(element -> elements.add(of(element)));
-            return elements.toString();
-        }
-        if (value instanceof Optional<?> optional) {
-            return of(optional.orElse(null));
-        }
-        if (value instanceof OptionalLong optional) {
-            return optional.isPresent() ? Long.toString(optional.getAsLong()) : "null";
-        }
-        if (value instanceof Enum<?> constant) {
-            return quoted(constant.name().toLowerCase(Locale.ROOT));
-        }
-        if (value == null || value instanceof Number || value instanceof Boolean) {
-            return String.valueOf(value);
-        }
-        return quoted(value.toString());
+        return text.toString();
     }
 
-    private static String ofRecord(Record made) {
-        StringJoiner members = new StringJoiner(",", "{", "}");
-        for (RecordComponent component : made.getClass().getRecordComponents()) {
-            Object value;
-            try {
-                value = component.getAccessor().invoke(made);
-            } catch (ReflectiveOperationException e) {
-                throw new LinkageError("a record that is not public", e);
+    private static void write(JsonGenerator json, @Nullable Object value)
+            throws IOException, ReflectiveOperationException {
+        if (value instanceof Record record) {
+            json.writeStartObject();
+            for (RecordComponent component : record.getClass().getRecordComponents()) {
+                String name = component.getName();
+                Object field = component.getAccessor().invoke(record);
+                // Random 64-bit ids are written as strings, because most JSON parsers would round such numbers.
+                boolean isId = name.endsWith("Id") || name.equals("vote");
+                json.writeFieldName(name);
+                write(json, isId && field instanceof Long id ? Long.toHexString(id) : field);
             }
-            // Random ids of 64 bits are more than most readers of JSON keep of a number.
-            boolean isId = value instanceof Long
-                    && (component.getName().endsWith("Id")
-                            || component.getName().equals("vote"));
-            members.add(
-                    quoted(component.getName()) + ":" + (isId ? quoted(Long.toHexString((Long) value)) : of(value)));
+            json.writeEndObject();
+        } else if (value instanceof Map<?, ?> map) {
+            json.writeStartObject();
+            for (Map.Entry<?, ?> entry : new TreeMap<>(map).entrySet()) {
+                json.writeFieldName(entry.getKey().toString());
+                write(json, entry.getValue());
+            }
+            json.writeEndObject();
+        } else if (value instanceof Collection<?> elements) {
+            json.writeStartArray();
+            for (Object element : elements) {
+                write(json, element);
+            }
+            json.writeEndArray();
+        } else if (value instanceof Optional<?> optional) {
+            write(json, optional.orElse(null));
+        } else if (value instanceof OptionalLong optional) {
+            write(json, optional.isPresent() ? optional.getAsLong() : null);
+        } else if (value instanceof Enum<?> constant) {
+            json.writeString(constant.name().toLowerCase(Locale.ROOT));
+        } else if (value == null || value instanceof Number || value instanceof Boolean) {
+            json.writeObject(value);
+        } else {
+            json.writeString(value.toString());
         }
-        return members.toString();
-    }
-
-    private static String quoted(String text) {
-        StringBuilder json = new StringBuilder("\"");
-        text.chars().forEach(unit -> {
-            if (unit == '"' || unit == '\\') {
-                json.append('\\').append((char) unit);
-            } else if (unit < ' ') {
-                json.append(String.format(Locale.ROOT, "\\u%04x", unit));
-            } else {
-                json.append((char) unit);
-            }
-        });
-        return json.append('"').toString();
     }
 }

@@ -1,5 +1,7 @@
 package dev.huck.service.http.page;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import dev.huck.raft.api.MemberInfo;
 import dev.huck.raft.api.NodeEvent.RoleChanged;
 import dev.huck.raft.api.NodeStatus;
@@ -8,7 +10,9 @@ import dev.huck.service.http.Request;
 import dev.huck.service.http.Resource;
 import dev.huck.service.http.Response;
 import dev.huck.service.http.page.Reports.Heard;
-import java.util.Arrays;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -22,6 +26,8 @@ import java.util.concurrent.TimeUnit;
  * user may change.
  */
 final class ClusterResource implements Resource {
+    private static final JsonFactory JSON = new JsonFactory();
+
     private final Reports reports;
 
     ClusterResource(Reports reports) {
@@ -68,30 +74,54 @@ final class ClusterResource implements Resource {
     }
 
     private String describe(Request request) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = JSON.createGenerator(text)) {
+            writeCluster(json, request);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text.toString();
+    }
+
+    private void writeCluster(JsonGenerator json, Request request) throws IOException {
         NodeStatus status = request.node().status();
-        Json all = Json.object()
-                .with("node", request.node().address())
-                .with("time", System.currentTimeMillis())
-                .with("role", word(status.role()))
-                .with("term", status.term())
-                .with("leader", status.leader().orElse(""))
-                .with(
-                        "changing",
-                        status.configuration().joint() || status.configuration().planned())
-                .with("members", status.members(), (json, member) -> describe(json, member, status));
+        json.writeStartObject();
+        json.writeStringField("node", request.node().address());
+        json.writeNumberField("time", System.currentTimeMillis());
+        json.writeStringField("role", word(status.role()));
+        json.writeNumberField("term", status.term());
+        json.writeStringField("leader", status.leader().orElse(""));
+        json.writeBooleanField(
+                "changing",
+                status.configuration().joint() || status.configuration().planned());
+        json.writeArrayFieldStart("members");
+        for (MemberInfo member : status.members()) {
+            writeMember(json, member, status);
+        }
+        json.writeEndArray();
         if (request.query("rights").isPresent()) {
-            List<Change> allowed = Arrays.stream(Change.values())
-                    .filter(change -> request.may(change.command("anybody")))
-                    .toList();
-            all.with("may", allowed, (json, change) -> json.with("change", word(change)));
+            json.writeArrayFieldStart("may");
+            for (Change change : Change.values()) {
+                if (request.may(change.command("anybody"))) {
+                    json.writeStartObject();
+                    json.writeStringField("change", word(change));
+                    json.writeEndObject();
+                }
+            }
+            json.writeEndArray();
         }
         long after = request.query("after").map(ClusterResource::number).orElse(0L);
         List<PastEvent> past = request.node().pastEvents();
-        List<PastEvent> missing =
-                past.stream().filter(event -> event.number() > after).toList();
-        return all.with("newest", past.isEmpty() ? 0 : past.get(past.size() - 1).number())
-                .with("events", missing, ClusterResource::describe)
-                .toString();
+        json.writeNumberField(
+                "newest", past.isEmpty() ? 0 : past.get(past.size() - 1).number());
+        json.writeArrayFieldStart("events");
+        for (PastEvent event : past) {
+            if (event.number() > after) {
+                writeEvent(json, event);
+            }
+        }
+        json.writeEndArray();
+        json.writeEndObject();
     }
 
     /** Page and node are of the same version, except while the node is updated. */
@@ -103,24 +133,27 @@ final class ClusterResource implements Resource {
         }
     }
 
-    private void describe(Json json, MemberInfo member, NodeStatus status) {
-        json.with("address", member.address()).with("id", member.id()).with("voting", word(member.voting()));
+    private void writeMember(JsonGenerator json, MemberInfo member, NodeStatus status) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("address", member.address());
+        json.writeStringField("id", member.id());
+        json.writeStringField("voting", word(member.voting()));
         Heard heard = reports.last(member.address());
-        if (heard == null) {
-            return;
-        }
-        Map<String, Long> figures = heard.report().figures();
-        json.with("role", word(heard.report().role()))
-                .with("heard", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - heard.at()))
-                .with("answer_nanos", heard.nanos());
-        figures.forEach((name, value) -> {
-            // Stores have no meaning for people, and no room in a browser's numbers.
-            if (name.equals("leader") || name.equals("vote")) {
-                json.with(name, address(value, status));
-            } else {
-                json.with(name, value);
+        if (heard != null) {
+            json.writeStringField("role", word(heard.report().role()));
+            json.writeNumberField("heard", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - heard.at()));
+            json.writeNumberField("answer_nanos", heard.nanos());
+            for (Map.Entry<String, Long> figure : heard.report().figures().entrySet()) {
+                String name = figure.getKey();
+                // Store ids become addresses: an id means nothing to a reader, and JavaScript would round it.
+                if (name.equals("leader") || name.equals("vote")) {
+                    json.writeStringField(name, address(figure.getValue(), status));
+                } else {
+                    json.writeNumberField(name, figure.getValue());
+                }
             }
-        });
+        }
+        json.writeEndObject();
     }
 
     private static String address(long store, NodeStatus status) {
@@ -131,14 +164,17 @@ final class ClusterResource implements Resource {
                 .orElse("");
     }
 
-    private static void describe(Json json, PastEvent past) {
-        json.with("number", past.number())
-                .with("time", past.time().toEpochMilli())
-                .with("text", EventText.of(past.event()))
-                .with("bad", EventText.isBad(past.event()));
+    private static void writeEvent(JsonGenerator json, PastEvent past) throws IOException {
+        json.writeStartObject();
+        json.writeNumberField("number", past.number());
+        json.writeNumberField("time", past.time().toEpochMilli());
+        json.writeStringField("text", EventText.of(past.event()));
+        json.writeBooleanField("bad", EventText.isBad(past.event()));
         if (past.event() instanceof RoleChanged changed) {
-            json.with("term", changed.term()).with("leader", changed.leader().orElse(""));
+            json.writeNumberField("term", changed.term());
+            json.writeStringField("leader", changed.leader().orElse(""));
         }
+        json.writeEndObject();
     }
 
     private static String word(Enum<?> value) {

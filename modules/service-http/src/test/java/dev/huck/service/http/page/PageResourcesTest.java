@@ -50,8 +50,8 @@ class PageResourcesTest {
                 .orElseThrow();
         assertTrue(policy.contains("default-src 'none'; script-src 'self'; style-src 'self';"), policy);
         assertTrue(policy.contains("require-trusted-types-for 'script'; trusted-types 'none'"), policy);
-        assertStatus(404, served.get("/page/Json.class"));
-        assertStatus(404, served.get("/page/../page/Json.class"));
+        assertStatus(404, served.get("/page/PageResources.class"));
+        assertStatus(404, served.get("/page/../page/PageResources.class"));
     }
 
     @Test

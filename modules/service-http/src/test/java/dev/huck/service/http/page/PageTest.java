@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
 
 /** The page of a real cluster in a real browser. Leaves pictures in {@code target/page}. */
 @Tag("ci")
@@ -42,9 +42,6 @@ class PageTest {
             each.password(password);
         }
     });
-
-    @TempDir
-    private Path folder;
 
     private Browser browser;
     private boolean isRunning;
@@ -76,13 +73,13 @@ class PageTest {
 
     @BeforeAll
     static void findBrowser() {
-        assumeTrue(Browser.program().isPresent(), "chromium is not installed");
+        assumeTrue(Browser.isInstalled(), "chromium or chromedriver is not installed");
     }
 
     private void start() throws IOException {
         cluster.start();
         isRunning = true;
-        browser = new Browser(folder);
+        browser = new Browser();
     }
 
     @AfterEach
@@ -116,25 +113,25 @@ class PageTest {
         for (int i = 0; i < 300; i++) {
             cluster.send("add", i);
         }
-        browser.become(1200, 1100, false);
+        browser.emulateScreen(1200, 1100, false);
         open(cluster.leader());
         browser.awaitText("#headline", address(cluster.leader()) + " leads");
         browser.awaitText("#detail", "all 3 members answer");
         browser.awaitText("#members", "itself");
-        assertEquals("3", browser.value("document.querySelectorAll('#members tbody tr').length"));
+        assertEquals("3", browser.evaluate("document.querySelectorAll('#members tbody tr').length"));
         for (boolean isDark : new boolean[] {false, true}) {
             for (int width : new int[] {1200, 360}) {
-                browser.become(width, width == 360 ? 1500 : 1100, isDark);
-                browser.photograph(PICTURES.resolve((isDark ? "dark-" : "light-") + width + ".png"));
-                assertEquals("true", browser.value("document.documentElement.scrollWidth <= innerWidth"));
+                browser.emulateScreen(width, width == 360 ? 1500 : 1100, isDark);
+                browser.saveScreenshot(PICTURES.resolve((isDark ? "dark-" : "light-") + width + ".png"));
+                assertEquals("true", browser.evaluate("document.documentElement.scrollWidth <= innerWidth"));
             }
         }
         String files = "[...performance.getEntries()].filter(each => each.name.startsWith('http'))";
-        assertEquals("true", browser.value(files + ".every(each => each.name.startsWith(location.origin))"));
-        int size = Integer.parseInt(browser.value(files + ".filter(each => !each.name.includes('/page/cluster'))"
+        assertEquals("true", browser.evaluate(files + ".every(each => each.name.startsWith(location.origin))"));
+        int size = Integer.parseInt(browser.evaluate(files + ".filter(each => !each.name.includes('/page/cluster'))"
                 + ".reduce((sum, each) => sum + each.decodedBodySize, 0)"));
         assertTrue(size > 10_000 && size < BUDGET, "the page has " + size + " bytes");
-        assertEquals(List.of(), browser.complaints());
+        assertEquals(List.of(), browser.consoleErrors());
     }
 
     @Test
@@ -144,19 +141,19 @@ class PageTest {
         browser.awaitText("#members", MARKUP);
         browser.awaitText("#add", "Add");
         browser.click("#add");
-        browser.value("document.querySelector('#address').value = \"no" + MARKUP + "\"");
+        browser.evaluate("document.querySelector('#address').value = \"no" + MARKUP + "\"");
         browser.click("#choices button");
         browser.awaitText("#outcome", "Not done: ERR invalid address 'no" + MARKUP);
-        assertEquals("0", browser.value("document.querySelectorAll('main img, dialog img').length"));
-        assertTrue(browser.value("document.title").endsWith("Huck"));
-        assertEquals(List.of(), browser.complaints());
+        assertEquals("0", browser.evaluate("document.querySelectorAll('main img, dialog img').length"));
+        assertTrue(browser.evaluate("document.title").endsWith("Huck"));
+        assertEquals(List.of(), browser.consoleErrors());
     }
 
     @Test
     void goesOnWithTheOthersWhenItsNodeIsGoneAndSaysWhenNobodyIsLeft() throws IOException {
         electionTimeout = Duration.ofSeconds(1);
         start();
-        browser.become(1200, 1100, false);
+        browser.emulateScreen(1200, 1100, false);
         int first = cluster.leader();
         open(first);
         browser.awaitText("#detail", "all 3 members answer");
@@ -171,18 +168,18 @@ class PageTest {
         cluster.killLeader();
         browser.awaitText("#headline", "No leader");
         browser.awaitText("#members", "stands for election");
-        browser.photograph(PICTURES.resolve("election-light-1200.png"));
-        browser.become(360, 1500, true);
-        browser.photograph(PICTURES.resolve("election-dark-360.png"));
+        browser.saveScreenshot(PICTURES.resolve("election-light-1200.png"));
+        browser.emulateScreen(360, 1500, true);
+        browser.saveScreenshot(PICTURES.resolve("election-dark-360.png"));
 
         stopCluster();
         browser.awaitText("#notice", "No member answers");
-        browser.photograph(PICTURES.resolve("gone.png"));
+        browser.saveScreenshot(PICTURES.resolve("gone.png"));
     }
 
     private void logIn(String user, String secret) {
-        browser.value("document.querySelector('#user').value = '" + user + "'");
-        browser.value("document.querySelector('#password').value = '" + secret + "'");
+        browser.evaluate("document.querySelector('#user').value = '" + user + "'");
+        browser.evaluate("document.querySelector('#password').value = '" + secret + "'");
         browser.click("#login button");
     }
 
@@ -196,7 +193,7 @@ class PageTest {
         open(first);
         browser.awaitText("#login", "Password");
         assertEquals("", browser.text("#cluster"));
-        browser.photograph(PICTURES.resolve("login.png"));
+        browser.saveScreenshot(PICTURES.resolve("login.png"));
         logIn("watcher", "wrong");
         browser.awaitText("#refused", "Login refused");
         logIn("watcher", "another");
@@ -219,23 +216,23 @@ class PageTest {
         String other = address((first + 1) % 3);
         browser.awaitText("#members", "Change");
         Browser.await("the button of " + other, () -> {
-            browser.press("Tab", 9, "");
-            return browser.value("document.activeElement.getAttribute('aria-label')")
+            browser.press(Keys.TAB);
+            return browser.evaluate("document.activeElement.getAttribute('aria-label')")
                     .equals("Change " + other);
         });
-        browser.press("Enter", 13, "\r");
+        browser.press(Keys.ENTER);
         browser.awaitText("#choices", "Make it the leader");
-        browser.photograph(PICTURES.resolve("change.png"));
+        browser.saveScreenshot(PICTURES.resolve("change.png"));
         Browser.await("the button", () -> {
-            browser.press("Tab", 9, "");
-            return browser.value("document.activeElement.innerText").equals("Make it the leader");
+            browser.press(Keys.TAB);
+            return browser.evaluate("document.activeElement.innerText").equals("Make it the leader");
         });
-        browser.press("Enter", 13, "\r");
+        browser.press(Keys.ENTER);
         browser.awaitText("#outcome", "Done");
-        browser.press("Escape", 27, "");
-        Browser.await("the dialog to close", () -> browser.value("document.querySelector('#change').open")
+        browser.press(Keys.ESCAPE);
+        Browser.await("the dialog to close", () -> browser.evaluate("document.querySelector('#change').open")
                 .equals("false"));
-        Browser.await("the focus to return", () -> browser.value("document.activeElement.getAttribute('aria-label')")
+        Browser.await("the focus to return", () -> browser.evaluate("document.activeElement.getAttribute('aria-label')")
                 .equals("Change " + other));
         browser.awaitText("#headline", other + " leads");
     }
