@@ -16,7 +16,7 @@
   <description>A log store on Chronicle Queue.</description>
 
   <properties>
-    <!-- Nothing is exported: its pages are for those who work on it. -->
+    <!-- Nothing is exported: the javadoc is for this module's developers. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>
     <huck.javadoc.internal>true</huck.javadoc.internal>

@@ -13,10 +13,10 @@
   <artifactId>log-lmdb</artifactId>
 
   <name>Huck log on LMDB</name>
-  <description>The default log store, on LMDB.</description>
+  <description>A log store on LMDB.</description>
 
   <properties>
-    <!-- Nothing is exported: its pages are for those who work on it. -->
+    <!-- Nothing is exported: the javadoc is for this module's developers. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>
     <huck.javadoc.internal>true</huck.javadoc.internal>
@@ -52,7 +52,7 @@
       </resource>
     </resources>
     <plugins>
-      <!-- lmdbjava's natives, in a jar that can't be on a module path: carried as this module's own resources. -->
+      <!-- LMDB's native libraries come in a jar that can't be on a module path, so they are unpacked into this module's resources. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

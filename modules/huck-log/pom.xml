@@ -14,15 +14,15 @@
   <artifactId>huck-log</artifactId>
 
   <name>Huck log tool</name>
-  <description>Looks into the directory of a node that is stopped, repairs it, and changes its log store.</description>
+  <description>Inspects and repairs the directory of a stopped node, and converts its log to another log store.</description>
 
   <properties>
     <huck.app.phase>package</huck.app.phase>
-    <!-- Nothing is exported: its pages are for those who work on it. -->
+    <!-- Nothing is exported: the javadoc is for this module's developers. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>
     <huck.javadoc.internal>true</huck.javadoc.internal>
-    <!-- Back-ends are run-time dependencies: Surefire has them on the module path or on the class path, by what is packaged. -->
+    <!-- Log stores are run-time dependencies, which Surefire puts on the module path or the class path, so the flags name both. -->
     <huck.test.jvm>--enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=chronicle.core,ALL-UNNAMED --add-exports=java.base/sun.nio.ch=chronicle.core,ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=chronicle.core,ALL-UNNAMED</huck.test.jvm>
   </properties>
 

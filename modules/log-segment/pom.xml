@@ -17,7 +17,7 @@
   <description>A log store in plain Java: one write and one sync for each change.</description>
 
   <properties>
-    <!-- Nothing is exported: its pages are for those who work on it. -->
+    <!-- Nothing is exported: the javadoc is for this module's developers. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>
   </properties>

@@ -17,11 +17,11 @@
   <description>HTTP on the node's one port: metrics, health checks, and the resources of other modules.</description>
 
   <properties>
-    <!-- "exports" would want "requires static transitive org.jspecify", and then nobody without JSpecify could compile
+    <!-- The "exports" lint demands "requires static transitive org.jspecify", and then users would need JSpecify to compile
          against this module. -->
     <huck.lint>all,-exports</huck.lint>
     <huck.test.jvm>--enable-native-access=ALL-UNNAMED</huck.test.jvm>
-    <!-- The tests bring resources of their own, which a module could not. -->
+    <!-- The tests register their own ResourceProvider, which is only possible on the class path. -->
     <surefire.useModulePath>false</surefire.useModulePath>
   </properties>
 
@@ -67,7 +67,7 @@
           <artifactId>raft-testkit</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- Tests ask a node at its port. -->
+        <!-- The tests send requests to a real node's port. -->
         <dependency>
           <groupId>dev.huck</groupId>
           <artifactId>transport-redcon</artifactId>

@@ -4,7 +4,7 @@ module dev.huck.log.chronicle {
     requires dev.huck.raft.api;
     requires static org.jspecify;
 
-    // Chronicle's modules are automatic, and can't declare their own requirements, so they are listed here.
+    // Chronicle's jars are automatic modules, which can't declare their dependencies, so those are listed here.
     requires chronicle.queue;
     requires chronicle.bytes;
     requires chronicle.core;

@@ -5,8 +5,8 @@ module dev.huck.log.lmdb {
     requires static org.jspecify;
     requires org.slf4j;
 
-    // lmdbjava and its dependencies are automatic modules, which can't declare their own requirements, so they are
-    // listed here.
+    // lmdbjava and its dependencies are automatic modules, which can't declare their dependencies, so those are listed
+    // here.
     requires lmdbjava;
     requires org.jnrproject.ffi;
     requires org.jnrproject.jffi;

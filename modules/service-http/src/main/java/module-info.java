@@ -1,5 +1,5 @@
 /**
- * HTTP on the node's port: metrics, health checks, and what other modules provide as a
+ * Serves HTTP on the node's port: metrics, health checks, the status page, and the resources of any
  * {@link dev.huck.service.http.ResourceProvider}.
  */
 @org.jspecify.annotations.NullMarked

@@ -17,13 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A log in Chronicle queues. Everything is a record appended at the end: entries, and the log's bounds when one of them
- * moves. Data that a record has made obsolete is deleted in whole segments, once that record is synced.
+ * A log store on Chronicle Queue. Every change appends a record: either an entry, or the log's new bounds. Obsolete
+ * data is deleted in whole segments, once the record that made it obsolete is synced.
  */
 final class ChronicleLogStore extends AbstractLogStore {
     private static final Logger LOG = LoggerFactory.getLogger(ChronicleLogStore.class);
 
-    // Each sync deletes at most this many segments, so that none takes long.
+    // Each sync deletes at most this many segments, so that no sync takes long.
     private static final int DELETED_AT_ONCE = 2;
 
     private final Path directory;
@@ -31,7 +31,7 @@ final class ChronicleLogStore extends AbstractLogStore {
     private final Disk disk;
     private final LogWriter writer;
 
-    // Older than the one being written, oldest first; read to determine the size.
+    // All segments except the one being written, oldest first. Other threads read this list to compute the log's size.
     private final CopyOnWriteArrayList<Segment> older;
     private boolean mayDelete = true;
     private boolean deletionFailed;
@@ -58,7 +58,7 @@ final class ChronicleLogStore extends AbstractLogStore {
     /**
      * Opens or creates a log.
      *
-     * @param segmentBytes size after which a new segment is started
+     * @param segmentBytes the size at which a new segment is started
      */
     static ChronicleLogStore open(Path directory, Disk disk, long segmentBytes) throws IOException {
         JvmFlags.quiet();
@@ -110,8 +110,9 @@ final class ChronicleLogStore extends AbstractLogStore {
     }
 
     /**
-     * Syncs what was found when the log was opened, once. If this fails, the failure must come from a change or a sync,
-     * where it is final and recorded. A failed opening is retried, and the next one would be told that all is well.
+     * Syncs the recovered data and starts the first segment, unless that is already done. This is deferred from opening
+     * to the first change or sync, where a failure is permanent. A failed open would be retried, and the operating
+     * system could then falsely report a successful sync.
      */
     private void begin() throws IOException {
         if (!writer.isBegun()) {
@@ -148,7 +149,8 @@ final class ChronicleLogStore extends AbstractLogStore {
             }
             return view;
         });
-        // Starting a segment syncs the log's bounds, in case nobody asks for a sync for a long time.
+        // Starting a segment has synced the log's bounds, so obsolete segments can be deleted even if sync() is rarely
+        // called.
         if (writer.segment() != before) {
             deleteSegments(DELETED_AT_ONCE);
         }
@@ -216,7 +218,7 @@ final class ChronicleLogStore extends AbstractLogStore {
         if (deleteSegments(DELETED_AT_ONCE)) {
             return true;
         }
-        // After the record that makes room.
+        // An empty log starts a new segment, so that the next call can delete the current segment.
         if (log.runs().size() == 0 && !writer.isFresh()) {
             change(() -> {
                 roll(log);
@@ -240,13 +242,13 @@ final class ChronicleLogStore extends AbstractLogStore {
     }
 
     /**
-     * Deletes segments without live entries. Whatever else they record is repeated by the first record of the next
-     * segment, so the newest one that was found stays until there is a next one. Call this only when the log's bounds
-     * are synced, because a power failure that moves them back would need the segments again.
+     * Deletes segments without live entries. The first record of each segment repeats the log's bounds, so the newest
+     * recovered segment is kept until a newer segment exists. Call this only when the log's bounds are synced, because
+     * a power failure that restores the old bounds would need the segments again.
      *
-     * <p>A segment that can't be deleted only takes space, and is retried later.
+     * <p>A segment that can't be deleted only wastes space, and its deletion is retried later.
      *
-     * @return whether there may be more of them
+     * @return whether more obsolete segments may remain
      */
     private boolean deleteSegments(int most) {
         if (!mayDelete) {
@@ -290,7 +292,7 @@ final class ChronicleLogStore extends AbstractLogStore {
         }
     }
 
-    /** The segments without live entries. */
+    /** Returns the segments without live entries. */
     private static List<Segment> dead(LogView log, List<Segment> segments) {
         Set<Segment> live = new HashSet<>();
         for (int i = 0; i < log.runs().size(); i++) {
@@ -325,7 +327,7 @@ final class ChronicleLogStore extends AbstractLogStore {
         }
     }
 
-    /** A change, which returns the log's new state. */
+    /** Writes a change to the log and returns the log's new state. */
     private interface Change {
         LogView make() throws IOException;
     }

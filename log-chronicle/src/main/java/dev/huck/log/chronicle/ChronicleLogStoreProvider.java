@@ -8,13 +8,13 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Opens logs on Chronicle Queue. It needs JVM flags; if they are missing, the error names them. */
+/** Opens logs on Chronicle Queue. Chronicle needs JVM flags; if any are missing, the error message lists them. */
 public final class ChronicleLogStoreProvider implements LogStoreProvider {
-    // Space is only released in whole segments.
+    // The segment size matters because disk space is released only in whole segments.
     private static final String SEGMENT_BYTES = "huck.log.chronicle.segment-bytes";
     private static final long DEFAULT_SEGMENT_BYTES = 64 << 20;
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by {@link java.util.ServiceLoader}. */
     public ChronicleLogStoreProvider() {}
 
     @Override
@@ -29,7 +29,8 @@ public final class ChronicleLogStoreProvider implements LogStoreProvider {
 
     @Override
     public boolean existsIn(Path directory) {
-        // One of them is enough: a log whose segments are gone must be reported, not created again.
+        // The sync marker alone counts as a log: missing segments must be reported as damage, not replaced by an empty
+        // log.
         try {
             return Files.exists(directory.resolve(SyncedMark.FILE))
                     || !Segment.queues(directory).isEmpty();
@@ -43,7 +44,7 @@ public final class ChronicleLogStoreProvider implements LogStoreProvider {
         return ChronicleLogStore.open(directory, Disk.REAL, segmentBytes());
     }
 
-    /** The size of new segments. */
+    /** Returns the size of new segments, in bytes. */
     static long segmentBytes() {
         return Math.max(1, Long.getLong(SEGMENT_BYTES, DEFAULT_SEGMENT_BYTES));
     }

@@ -7,12 +7,12 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Disk operations of the writer, so that a test can make them fail or look at the files. */
+/** The disk operations of the log writer. Tests override them to inject failures or to inspect the files. */
 interface Disk {
-    /** The operating system's. */
+    /** The implementation that uses the real file system. */
     Disk REAL = new Disk() {};
 
-    /** Called after something was written. Nobody is asked to write it, because the files are memory-mapped. */
+    /** Called after each write. The write itself can't be intercepted, because the files are memory-mapped. */
     default void wrote() throws IOException {}
 
     /** Makes a file's content survive a power failure. */
@@ -20,12 +20,14 @@ interface Disk {
         file.force(metadata);
     }
 
-    /** The same after an interrupt, through a descriptor that was already open and is not affected by interrupts. */
+    /**
+     * Repeats an interrupted sync through a file descriptor that was already open and is not affected by interrupts.
+     */
     default void forceAgain(Path path, RandomAccessFile file) throws IOException {
         file.getFD().sync();
     }
 
-    /** Makes the names in a directory survive a power failure. */
+    /** Syncs a directory, so that its file names survive a power failure. */
     default void syncDirectory(Path directory) throws IOException {
         LogDirectory.sync(directory);
     }
@@ -35,7 +37,7 @@ interface Disk {
         Files.deleteIfExists(file);
     }
 
-    /** Free bytes. */
+    /** Returns the number of free bytes on the directory's file system. */
     default long usableSpace(Path directory) throws IOException {
         return Files.getFileStore(directory).getUsableSpace();
     }

@@ -4,17 +4,20 @@ import dev.huck.raft.api.spi.LogPosition;
 import java.nio.ByteBuffer;
 
 /**
- * The bounds of a log at some moment, with everything needed to interpret its records.
+ * The first and last position of a log at some moment, with the truncation history that is needed to interpret its
+ * records.
  *
- * @param base the base
- * @param last the last entry, or the base
- * @param cuts which records between them are dead
+ * @param base the position just before the log's first entry
+ * @param last the position of the last entry, or the base if the log is empty
+ * @param cuts the truncations, which tell which entry records between the bounds are obsolete
  */
 record Ends(LogPosition base, LogPosition last, Cuts cuts) {
-    /** Bytes of the base, which must be present. */
+    /** The minimum encoded size, which is the size of the base position. */
     static final int MIN_BYTES = 2 * Long.BYTES;
 
-    /** Encodes everything but the last entry and the number of changes, which are stored elsewhere. */
+    /**
+     * Encodes the base and the truncations. The last position and the count of bounds changes are stored by the caller.
+     */
     byte[] encode() {
         ByteBuffer buffer = ByteBuffer.allocate(MIN_BYTES + cuts.bytes());
         buffer.putLong(base.index()).putLong(base.term());
@@ -22,7 +25,7 @@ record Ends(LogPosition base, LogPosition last, Cuts cuts) {
         return buffer.array();
     }
 
-    /** Decodes what {@link #encode} wrote, up to the end of the buffer. */
+    /** Decodes the output of {@link #encode}, up to the end of the buffer. */
     static Ends decode(LogPosition last, int changes, ByteBuffer source) {
         return new Ends(new LogPosition(source.getLong(), source.getLong()), last, Cuts.decode(changes, source));
     }

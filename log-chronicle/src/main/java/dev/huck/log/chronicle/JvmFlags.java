@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The JVM flags that Chronicle needs before its first class is used. Without them, it fails with unrelated errors, or
- * treats the queue as read-only and reports that only in its own log.
+ * Checks the JVM flags that Chronicle needs, before its first class is used. Without the flags, Chronicle fails with
+ * unrelated errors, or treats the queue as read-only and reports that only in its own log.
  */
 final class JvmFlags {
     private static final String SOME_CLASS_OF_CHRONICLE = "net.openhft.chronicle.core.Jvm";
@@ -14,8 +14,8 @@ final class JvmFlags {
     private JvmFlags() {}
 
     /**
-     * Disables Chronicle's additional features unless the user has configured them: it reports its use to its makers,
-     * prints advertisements to the log, and monitors disks in its own thread.
+     * Disables Chronicle's usage analytics, its advertisements in the log, and its disk monitor thread, unless the user
+     * has configured them.
      */
     static void quiet() {
         setIfAbsent("chronicle.analytics.disable");
@@ -30,9 +30,9 @@ final class JvmFlags {
     }
 
     /**
-     * Checks the flags.
+     * Checks that the JVM was started with the flags that Chronicle needs.
      *
-     * @throws IOException that names the missing ones, ready to be copied into a command line
+     * @throws IOException if flags are missing; the message lists them, ready to be copied into a command line
      */
     static void check() throws IOException {
         Module chronicle;
@@ -58,7 +58,7 @@ final class JvmFlags {
         if (!base.isExported("sun.nio.ch", chronicle)) {
             missing.add("--add-exports java.base/sun.nio.ch" + target);
         }
-        // Only silences a warning, so its absence alone is no reason to refuse; named along with the others.
+        // This flag only silences a warning, so it is reported only when a required flag is missing too.
         if (!missing.isEmpty() && !base.isExported("jdk.internal.ref", chronicle)) {
             missing.add("--add-exports java.base/jdk.internal.ref" + target);
         }

@@ -2,13 +2,15 @@ package dev.huck.log.chronicle;
 
 import org.jspecify.annotations.Nullable;
 
-/** The kinds of records. */
+/** The types of records in a segment. */
 enum Kind {
-    /** The log's bounds, repeated: the first record of a segment, and the last one of a log that was closed. */
+    /**
+     * Repeats the log's current bounds. It is the first record of each segment, and the last record of a closed log.
+     */
     SEGMENT(1),
-    /** New bounds of the log: a truncation, a compaction or a reset. */
+    /** Sets new bounds of the log, for a truncation, a compaction or a reset. */
     BOUNDS(2),
-    /** An entry, or the last part of one. */
+    /** A whole entry, or the last part of a large entry. */
     ENTRY(3),
     /** A part of an entry that is too large for one record; more parts follow. */
     PART(4);
@@ -21,12 +23,12 @@ enum Kind {
         this.code = (byte) code;
     }
 
-    /** The code on disk. */
+    /** Returns the byte that identifies this type on disk. */
     byte code() {
         return code;
     }
 
-    /** The kind with this code; null if there is none. */
+    /** Returns the record type with this code, or null if there is none. */
     static @Nullable Kind of(byte code) {
         return code >= 1 && code <= ALL.length ? ALL[code - 1] : null;
     }

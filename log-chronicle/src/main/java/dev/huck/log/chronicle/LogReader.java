@@ -11,15 +11,15 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read of the log as it was when the read began. It ends early if the front was compacted since and its files
- * deleted.
+ * Performs one read of the log as it was when the read began. The read ends early if compaction has deleted the files
+ * that it needs.
  */
 final class LogReader implements Closeable {
     private final LogView log;
     private @Nullable SegmentReader reader;
     private boolean gone;
 
-    // The current run, and what was read of it.
+    // The number of the current run of entries, and the queue position of the last record read from it.
     private int run;
     private long reached = Place.NONE;
 
@@ -30,7 +30,7 @@ final class LogReader implements Closeable {
         this.log = log;
     }
 
-    /** As {@link dev.huck.raft.api.spi.LogStore#read}. */
+    /** Implements {@link dev.huck.raft.api.spi.LogStore#read}. */
     long read(long from, Predicate<LogEntry> sink) throws IOException {
         if (from <= log.base().index() || from > log.last().index()) {
             return 0;
@@ -64,7 +64,7 @@ final class LogReader implements Closeable {
         }
     }
 
-    /** The first readable entry at or after an index; null if there is none, or if the log's files are gone. */
+    /** Returns the first readable entry at or after an index, or null if there is none or its segment was deleted. */
     private @Nullable LogEntry whole(long from) throws IOException {
         while (run < log.runs().size()) {
             Run current = log.runs().get(run);
@@ -94,7 +94,9 @@ final class LogReader implements Closeable {
         return null;
     }
 
-    /** Moves to the start of a run; null if it can't be read or no longer exists. */
+    /**
+     * Returns a reader positioned at the start of a run of entries, or null if the run is lost or its file is missing.
+     */
     private @Nullable SegmentReader open(Run start) throws IOException {
         Segment segment = start.segment();
         if (start.isLost() || segment == null) {
@@ -120,7 +122,9 @@ final class LogReader implements Closeable {
         return current;
     }
 
-    /** The entry that begins with this record; null if it is another one or damaged. */
+    /**
+     * Reads the entry that begins with this record. Returns null if the record is damaged or belongs to another entry.
+     */
     private @Nullable LogEntry entry(SegmentReader segment, Run run, RecordHeader first, long index)
             throws IOException {
         ByteArrayOutputStream parts = new ByteArrayOutputStream(0);

@@ -4,21 +4,21 @@ import dev.huck.raft.api.spi.CorruptLogException;
 import dev.huck.raft.api.spi.LogPosition;
 
 /**
- * An immutable view of the log between two changes. Readers keep using theirs while the log changes.
+ * An immutable view of the log between two changes. A reader keeps using its view while the log changes.
  *
- * @param base the base
- * @param last the last entry, or the base
- * @param cuts records of entries that are dead, though nothing else says so
- * @param runs the positions of the entries; the first run may also cover some below the base
+ * @param base the position just before the log's first entry
+ * @param last the position of the last entry, or the base if the log is empty
+ * @param cuts the truncations, which are the only evidence that certain entry records are obsolete
+ * @param runs where the entries are stored; the first run may also cover compacted entries
  */
 record LogView(LogPosition base, LogPosition last, Cuts cuts, Runs runs) {
     static final LogView EMPTY = new LogView(LogPosition.START, LogPosition.START, Cuts.NONE, Runs.NONE);
 
-    // A read starts with the first entry of the run, so this is the most that it has to skip.
+    // A read scans a run from its first entry, so this limits the number of bytes that a read has to skip.
     private static final int RUN_BYTES = 64 << 10;
 
     /**
-     * The position of an entry in the log, or of the base.
+     * Returns the index and term of an entry in the log, or of the base.
      *
      * @throws CorruptLogException if the entry and its term are lost
      */
@@ -38,18 +38,18 @@ record LogView(LogPosition base, LogPosition last, Cuts cuts, Runs runs) {
         return new LogPosition(index, run.term());
     }
 
-    /** The last entry of a run. */
+    /** Returns the index of the last entry of a run. */
     long end(int run) {
         return run + 1 < runs.size() ? runs.get(run + 1).first() - 1 : last.index();
     }
 
     /**
-     * Adds an entry.
+     * Returns a view with one more entry.
      *
-     * @param entry the one after the last
-     * @param segment that contains it
-     * @param place of its first record in the queue
-     * @param offset of that record in the segment's file
+     * @param entry the position of the new entry, directly after the last entry
+     * @param segment the segment that contains the entry
+     * @param place the queue position of the entry's first record
+     * @param offset the offset of that record in the segment's file
      */
     LogView withEntry(LogPosition entry, Segment segment, long place, long offset) {
         boolean continues = false;
@@ -64,15 +64,15 @@ record LogView(LogPosition base, LogPosition last, Cuts cuts, Runs runs) {
         return with(entry, continues ? runs : runs.plus(Run.of(entry.index(), entry.term(), segment, place, offset)));
     }
 
-    /** Adds a damaged entry. */
+    /** Returns a view with one more entry, which is marked as damaged. */
     LogView withDamaged(LogPosition entry, Segment segment, long place, String damage) {
         return with(entry, runs.plus(new Run(entry.index(), entry.term(), segment, place, 0, damage)));
     }
 
     /**
-     * Adds missing entries, up to and including this one.
+     * Returns a view that is extended by lost entries, up to and including the given entry.
      *
-     * @param why they are lost
+     * @param why the reason why the entries are lost
      */
     LogView withLost(LogPosition entry, String why) {
         LogView before = withLostBefore(entry.index(), entry.term(), why);
@@ -80,15 +80,15 @@ record LogView(LogPosition base, LogPosition last, Cuts cuts, Runs runs) {
     }
 
     /**
-     * Adds missing entries, up to the one before this. Their term is known if the entries around them have the same
-     * one.
+     * Returns a view that is extended by lost entries, up to but excluding the given index. The term of the lost
+     * entries is known if the entries on both sides have the same term.
      */
     LogView withLostBefore(long index, long term, String why) {
         if (index <= last.index() + 1) {
             return this;
         }
         return with(
-                new LogPosition(index - 1, last.term()), // or later, as the next entry tells
+                new LogPosition(index - 1, last.term()), // A lower bound for the term; the next entry corrects it.
                 runs.plus(Run.lost(last.index() + 1, term == last.term() ? term : Run.UNKNOWN, why)));
     }
 
@@ -96,12 +96,12 @@ record LogView(LogPosition base, LogPosition last, Cuts cuts, Runs runs) {
         return new LogView(base, newLast, cuts, newRuns);
     }
 
-    /** Adds a run; its last entry is given. */
+    /** Returns a view with one more run, whose last entry has the index {@code end}. */
     LogView withRun(Run run, long end) {
         return with(new LogPosition(end, run.term() == Run.UNKNOWN ? last.term() : run.term()), runs.plus(run));
     }
 
-    /** Removes everything that does not precede an entry, whatever the term before it. */
+    /** Returns a view without the entries from an index on. The term of the new last entry is left unknown. */
     LogView before(long index) {
         if (index > last.index()) {
             return this;
@@ -112,7 +112,7 @@ record LogView(LogPosition base, LogPosition last, Cuts cuts, Runs runs) {
                 : new LogView(base, end, cuts, runs.endingAt(index - 1));
     }
 
-    /** The bounds have been moved this often, but it is unknown to where. */
+    /** Returns a view with a new count of bounds changes, for changes whose records are lost. */
     LogView withChanges(int changes) {
         return new LogView(base, last, new Cuts(changes, cuts.cuts()), runs);
     }
@@ -121,7 +121,7 @@ record LogView(LogPosition base, LogPosition last, Cuts cuts, Runs runs) {
         return new Ends(base, last, cuts);
     }
 
-    /** The log after a record at this place has moved its bounds. */
+    /** Returns the bounds that result from writing a bounds record at this queue position. */
     Ends moved(LogPosition newBase, LogPosition newLast, long place) {
         boolean compaction = newLast.equals(last);
         return new Ends(
@@ -130,7 +130,7 @@ record LogView(LogPosition base, LogPosition last, Cuts cuts, Runs runs) {
                 cuts.moved(newBase.index(), compaction ? Long.MAX_VALUE : newLast.index() + 1, place));
     }
 
-    /** The log with other bounds, between which it has all entries. */
+    /** Returns a view with narrower bounds. This view must contain all entries between the new bounds. */
     LogView withEnds(Ends ends) {
         long from = ends.base().index();
         long to = ends.last().index();

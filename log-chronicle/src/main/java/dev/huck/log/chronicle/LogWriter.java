@@ -10,8 +10,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes records at the end of a log, one segment after the other, and knows what is on disk. A segment is started only
- * when the previous one is synced, and the first one only when what was found is synced.
+ * Appends records to the log, segment after segment, and tracks how much is synced. A segment is started only after the
+ * previous segment is synced, including a segment recovered from an earlier run.
  */
 final class LogWriter implements Closeable {
     /** A segment is started only if this many bytes are free. */
@@ -25,29 +25,30 @@ final class LogWriter implements Closeable {
     private final long segmentBytes;
     private final byte[] header = new byte[RecordCodec.HEADER_BYTES];
 
-    // Read to determine the size.
+    // Volatile because other threads read it to compute the log's size.
     private volatile Segment segment;
 
-    // Null until the first segment is started; the queue's folder may exist before.
+    // Null until the disk has enough free space to create the queue.
     private @Nullable QueueWriter queue;
     private @Nullable SegmentFile file;
 
-    // The newest segment found when the log was opened; null once it is synced.
+    // The newest segment that existed when the log was opened; null once that segment is synced.
     private @Nullable Segment found;
     private long place;
     private long durable;
 
-    /** How often the log's bounds have been moved. */
+    /** How often the log's bounds have changed. */
     private int changes;
 
     /**
-     * Creates a queue if there is enough space. Anything that can fail for reasons other than the disk fails here.
+     * Creates a Chronicle queue if there is enough space, so that failures unrelated to the disk surface while the log
+     * is opened.
      *
-     * @param log its directory
-     * @param number of its first segment; no existing queue begins with it
+     * @param log the log's directory
+     * @param number the number of the new queue's first segment; no existing queue may begin with it
      * @param found the newest existing segment
-     * @param dead bytes that will be free once what was found is synced
-     * @param segmentBytes size after which a segment is full
+     * @param dead the size of the obsolete segments, which can be deleted once the recovered data is synced
+     * @param segmentBytes the size at which a segment is full
      */
     LogWriter(Path log, int number, @Nullable Segment found, long dead, SyncedMark mark, Disk disk, long segmentBytes)
             throws IOException {
@@ -76,8 +77,8 @@ final class LogWriter implements Closeable {
     }
 
     /**
-     * Syncs what was found when the log was opened. Segments before the newest were synced when the next one was
-     * started.
+     * Syncs the newest segment that existed when the log was opened. Each older segment was synced when its successor
+     * was started.
      */
     void syncFound() throws IOException {
         Segment newest = found;
@@ -93,13 +94,13 @@ final class LogWriter implements Closeable {
         }
     }
 
-    /** Whether the first segment exists. */
+    /** Whether this writer has started its first segment. */
     boolean isBegun() {
         return file != null;
     }
 
     /**
-     * Starts the first segment, once what was found is synced.
+     * Starts the first segment. The recovered segment must be synced before.
      *
      * @param view the log's current state
      */
@@ -145,12 +146,12 @@ final class LogWriter implements Closeable {
         return segment;
     }
 
-    /** Whether the segment contains only its first record. */
+    /** Whether the current segment contains only its initial bounds record. */
     boolean isFresh() {
         return Place.sequence(place) <= 1;
     }
 
-    /** Whether it is time for the next segment. */
+    /** Whether the current segment has reached its maximum size. */
     boolean isFull() {
         return segment.bytes() >= segmentBytes;
     }
@@ -177,7 +178,7 @@ final class LogWriter implements Closeable {
     /**
      * Appends an entry to the current segment.
      *
-     * @return the log with it
+     * @return the log's state with the new entry
      */
     LogView append(LogView view, LogPosition entry, byte[] payload) throws IOException {
         long first = place;
@@ -196,9 +197,9 @@ final class LogWriter implements Closeable {
     }
 
     /**
-     * Writes new bounds of the log.
+     * Writes a record with new bounds of the log.
      *
-     * @return the log with these bounds
+     * @return the log's state with the new bounds
      */
     LogView moveEnds(LogView view, LogPosition base, LogPosition last) throws IOException {
         Ends ends = view.moved(base, last, place);
@@ -226,8 +227,8 @@ final class LogWriter implements Closeable {
     }
 
     /**
-     * Repeats the log's bounds at the end of the segment, so that they are known even if earlier records are damaged
-     * later. Nothing depends on this record, so it is not synced.
+     * Repeats the log's bounds at the end of the segment, so that the bounds survive damage to earlier records. The
+     * record is only a backup, so it is not synced.
      */
     void repeatEnds(LogView view) throws IOException {
         if (isBegun() && !isFresh()) {
@@ -236,7 +237,7 @@ final class LogWriter implements Closeable {
     }
 
     /**
-     * Makes everything that was written survive a power failure.
+     * Syncs all written records, so that they survive a power failure.
      *
      * @param view the log's current state
      */
@@ -252,14 +253,14 @@ final class LogWriter implements Closeable {
         }
     }
 
-    /** Tells Chronicle that segments were deleted. */
+    /** Notifies Chronicle that segments were deleted. */
     void refresh() {
         if (queue != null) {
             queue.refresh();
         }
     }
 
-    /** Whether there is enough space for a segment. */
+    /** Whether the disk has enough free space for a new segment. */
     boolean hasSpace() throws IOException {
         return disk.usableSpace(log) >= MIN_FREE_BYTES;
     }
@@ -272,7 +273,10 @@ final class LogWriter implements Closeable {
         }
     }
 
-    /** With a full disk, accessing the memory map throws an InternalError; Chronicle may throw anything. */
+    /**
+     * Converts any Chronicle failure to an IOException. On a full disk, accessing the memory map throws an
+     * InternalError.
+     */
     private IOException failure(Throwable e) {
         boolean full = e instanceof InternalError
                 || String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT).contains("no space left");

@@ -1,8 +1,11 @@
 package dev.huck.log.chronicle;
 
-/** The position of a record in the queue: its segment, and its number there. Equals Chronicle's index. */
+/**
+ * Packs the position of a record in the queue into a long: the segment number, and the record's sequence number in that
+ * segment. The value equals Chronicle's own index.
+ */
 final class Place {
-    /** Before every record. */
+    /** A position before the first record. */
     static final long NONE = -1;
 
     private static final int SHIFT = 32;

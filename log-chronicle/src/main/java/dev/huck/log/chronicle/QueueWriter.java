@@ -11,15 +11,16 @@ import net.openhft.chronicle.queue.impl.single.SingleChronicleQueueBuilder;
 import net.openhft.chronicle.wire.DocumentContext;
 
 /**
- * A Chronicle queue that is written to. The only class that uses Chronicle. It may throw anything that Chronicle
+ * Writes records to a Chronicle queue. This is the only class that calls Chronicle, and it passes on whatever Chronicle
  * throws, including JVM errors.
  *
- * <p>The queue's clock is the number of the segment, so that a new segment begins exactly when it is told to.
+ * <p>Chronicle rolls to a new file by its clock. The queue gets a fake clock that is derived from the segment number,
+ * so that a new segment starts exactly when {@link #roll} asks for it.
  */
 final class QueueWriter implements Closeable {
     private static final int WORD = Integer.BYTES;
 
-    /** The bytes mapped at a time; Chronicle accepts documents of up to a quarter. */
+    /** The size of each memory-mapped block. Chronicle accepts documents of up to a quarter of this size. */
     private static final int BLOCK_BYTES = 4 << 20;
 
     /** The maximum payload of a record. */
@@ -28,14 +29,14 @@ final class QueueWriter implements Closeable {
     private final SingleChronicleQueue queue;
     private final ExcerptAppender appender;
 
-    // Chronicle reads this through the clock, on any thread.
+    // The current segment number. Volatile because Chronicle may read the fake clock on any thread.
     private volatile int segment;
 
     /**
-     * Creates a queue.
+     * Creates a new Chronicle queue on disk.
      *
-     * @param directory does not exist yet
-     * @param segment the first
+     * @param directory the queue's directory, which must not exist yet
+     * @param segment the number of the first segment
      */
     QueueWriter(Path directory, int segment) {
         this.segment = segment;
@@ -55,7 +56,7 @@ final class QueueWriter implements Closeable {
             }
         }
         appender = created;
-        // One thread at a time, which the store's lock ensures; it also makes earlier changes visible.
+        // Different threads may write: the store's lock admits one at a time and makes earlier changes visible.
         appender.singleThreadedCheckDisabled(true);
     }
 
@@ -63,7 +64,7 @@ final class QueueWriter implements Closeable {
         return (long) segment * RollCycles.FAST_HOURLY.lengthInMillis();
     }
 
-    /** The next record begins a new segment with a higher number. */
+    /** Makes the next record start a new segment with the given, higher number. */
     void roll(int number) {
         segment = number;
     }
@@ -71,9 +72,9 @@ final class QueueWriter implements Closeable {
     /**
      * Writes a record.
      *
-     * @param place where it has to go
-     * @param codec seals the header
-     * @return its offset in the segment's file
+     * @param place the queue position at which the record must end up
+     * @param codec computes the header's checksum once the offset is known
+     * @return the record's offset in the segment's file
      */
     long write(long place, RecordCodec codec, byte[] header, Slice payload) {
         long offset;
@@ -88,7 +89,7 @@ final class QueueWriter implements Closeable {
                 written = true;
             } finally {
                 if (!written) {
-                    document.rollbackOnClose(); // otherwise it would be closed as if it were complete
+                    document.rollbackOnClose(); // Otherwise Chronicle would commit the partial record.
                 }
             }
         }
@@ -99,7 +100,7 @@ final class QueueWriter implements Closeable {
         return offset;
     }
 
-    /** Tells Chronicle that files were deleted. */
+    /** Notifies Chronicle that segment files were deleted. */
     void refresh() {
         queue.refreshDirectoryListing();
     }

@@ -7,30 +7,32 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record as bytes, big-endian. The header has its own checksum, so a damaged payload still reveals which entry it was:
+ * Encodes and decodes records, big-endian. The header has its own checksum, so the entry of a damaged payload can still
+ * be identified:
  *
  * <pre>
  *  0  CRC32C over the queue's key, the record's offset in its file, and the rest of the header
- *  4  format version (1 byte), kind (1), part (2)
- *  8  place in the queue
+ *  4  format version (1 byte), record type (1), part (2)
+ *  8  queue position
  * 16  index
  * 24  term
- * 32  how many records of the segment were synced (4), how often the log's bounds had been moved (4)
+ * 32  how many records of the segment were synced (4), how often the log's bounds had changed (4)
  * 40  length of the payload
  * 44  CRC32C over index, term and payload
  * 48  payload
  * </pre>
  *
- * <p>A header is therefore valid only where it was written. Misdirected writes are not, nor is anything in an entry's
- * payload, because clients don't know the key. This makes it safe to search a damaged file for headers.
+ * <p>A header is valid only at the offset where it was written. A misdirected write fails the checksum, and clients
+ * can't forge a header inside a payload because they don't know the queue's key. It is therefore safe to search a
+ * damaged file for headers.
  *
- * <p>Not thread-safe: the writer and each read have their own.
+ * <p>Not thread-safe: the writer and each reader have their own codec.
  */
 final class RecordCodec {
-    /** Bytes before the payload. */
+    /** The size of the header, which precedes the payload. */
     static final int HEADER_BYTES = 48;
 
-    /** The version that is read and written. */
+    /** The only format version that this codec reads and writes. */
     static final byte FORMAT = 2;
 
     private final int key;
@@ -41,7 +43,7 @@ final class RecordCodec {
     /**
      * Creates a codec for the records of one queue.
      *
-     * @param key the queue's
+     * @param key the queue's random key, which is part of each header's checksum
      */
     RecordCodec(int key) {
         this.key = key;
@@ -78,12 +80,12 @@ final class RecordCodec {
     }
 
     /**
-     * Reads a header.
+     * Decodes a record header.
      *
-     * @param at its position in the array
-     * @param offset its offset in the file
-     * @return null if it is damaged or not a header
-     * @throws UnknownFormatException if it is intact but has another version
+     * @param at the header's position in the array
+     * @param offset the record's offset in the file
+     * @return the header, or null if the bytes are not an intact header
+     * @throws UnknownFormatException if the header is intact but has another format version
      */
     @Nullable
     RecordHeader decode(byte[] bytes, int at, long offset) throws UnknownFormatException {
@@ -113,7 +115,7 @@ final class RecordCodec {
                 buffer.getInt());
     }
 
-    /** Whether a payload belongs to a header. */
+    /** Whether a payload has the checksum that its header records. */
     boolean matches(RecordHeader header, Slice payload) {
         return checksum(header.index(), header.term(), payload) == header.payloadChecksum();
     }

@@ -3,17 +3,17 @@ package dev.huck.log.chronicle;
 import java.io.IOException;
 
 /**
- * The header of a record.
+ * The decoded header of a record in a segment.
  *
- * @param kind of the record
- * @param part which part of its entry, from 0
- * @param place in the queue
- * @param index of the entry; of the log's last entry if the record is about bounds
- * @param term that goes with the index
- * @param durable place in the queue up to which everything was synced when this was written
- * @param changes how often the log's bounds had been moved, including this record
- * @param length of the payload, in bytes
- * @param payloadChecksum over index, term and payload
+ * @param kind the record's type
+ * @param part the number of this part of a multi-record entry, counted from 0
+ * @param place the record's queue position
+ * @param index the entry's index; in a bounds record, the index of the log's last entry
+ * @param term the term of the entry at that index
+ * @param durable the queue position up to which the log was synced when this record was written
+ * @param changes how often the log's bounds had changed, including by this record
+ * @param length the payload's length in bytes
+ * @param payloadChecksum the CRC32C of index, term and payload
  */
 record RecordHeader(
         Kind kind,
@@ -26,7 +26,7 @@ record RecordHeader(
         int length,
         int payloadChecksum) {
 
-    /** Names the record, for errors. */
+    /** Describes the record for error messages. */
     String name() {
         return switch (kind) {
             case SEGMENT -> "the record that repeats the log's bounds";

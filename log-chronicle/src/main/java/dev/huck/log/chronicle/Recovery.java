@@ -10,27 +10,27 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out what a log contains from the records of all segments, in order, without changing it.
+ * Reconstructs the state of a log by reading the records of all segments in order. Changes no file.
  *
- * <p>Damaged or missing records cost the entries that were there. The next record tells how many there were, and its
- * count of bounds changes tells whether one of those was among them. In that case the next record about the bounds
- * decides which of the earlier entries are still in the log. If there is none, or if the last entry is unknown, the log
- * can't be opened.
+ * <p>Damaged or missing records lose only their own entries. The next intact record tells how many entries are missing,
+ * and its count of bounds changes tells whether a bounds record was lost too. In that case the next bounds record
+ * decides which earlier entries are still in the log. If there is no such record, or if the last entry is unknown, the
+ * log can't be opened.
  *
- * <p>Only the newest segment may end in records that were being written when the process died or the power failed.
- * Damaged data there that was never synced is truncated, with everything after it.
+ * <p>Only the newest segment may end in records that were being written when the process died or the power failed. The
+ * log is truncated at the first damaged record there that was never synced.
  */
 final class Recovery {
     private final SyncedMark mark;
     private LogView log = LogView.EMPTY;
 
-    /** Everything up to here was synced, as far as is known. */
+    /** The highest queue position that is known to have been synced. */
     private long durable;
 
-    /** Whether a record about the log's bounds was lost, and none since has told what is still there. */
+    /** Whether a bounds record was lost, and no later bounds record has been read yet. */
     private boolean uncertain;
 
-    /** Why expected records could not be read. */
+    /** Describes the latest damage, for error messages about lost entries. */
     private String why = "";
 
     private Recovery(SyncedMark mark) {
@@ -39,13 +39,13 @@ final class Recovery {
     }
 
     /**
-     * Reads everything.
+     * Reads all segments and returns the log's state.
      *
-     * @param directory of the log
-     * @param segments oldest first
-     * @param mark what is known, apart from the queue, to have been synced
+     * @param directory the log's directory
+     * @param segments the log's segments, oldest first
+     * @param mark the sync marker, which records outside the queue how far the log was synced
      * @throws CorruptLogException if it is uncertain where the log begins or ends
-     * @throws IOException if it can't be read or has a later version
+     * @throws IOException if a segment can't be read or has a later format version
      */
     static LogView recover(Path directory, List<Segment> segments, SyncedMark mark) throws IOException {
         Recovery recovery = new Recovery(mark);
@@ -59,7 +59,10 @@ final class Recovery {
         return recovery.log;
     }
 
-    /** Missing segments are no damage if they held no live entries. */
+    /**
+     * Remembers a gap in the segment numbers as a possible cause of damage. The gap is harmless if the missing segments
+     * held no live entries.
+     */
     private void lookForMissing(Path directory, int before, int number) {
         if (number > before + 1) {
             String missing = directory + ": there is no segment between numbers " + before + " and " + number;
@@ -87,9 +90,9 @@ final class Recovery {
     }
 
     /**
-     * Adopts the log's state as recorded by the sync mark.
+     * Adopts the log's bounds from the sync marker.
      *
-     * @param last whether nothing is to be read after it
+     * @param last whether no records follow the marker's position
      */
     private void applyMark(boolean last) throws CorruptLogException {
         if (last && !mark.isCurrent()) {
@@ -101,9 +104,9 @@ final class Recovery {
     }
 
     /**
-     * Continues with the log's recorded bounds.
+     * Adopts bounds that were read from a record or from the sync marker.
      *
-     * @param before how often they had been changed before that
+     * @param before the count of bounds changes just before these bounds were written
      */
     private void apply(Ends ends, int before) throws CorruptLogException {
         boolean simple = !uncertain
@@ -123,7 +126,7 @@ final class Recovery {
         }
     }
 
-    /** The entries read so far of a log with these bounds, including missing ones between them. */
+    /** Returns the entries read so far that lie within these bounds, with the gaps marked as lost. */
     private LogView select(Ends ends) {
         LogView selected = new LogView(ends.base(), ends.base(), ends.cuts(), Runs.NONE);
         for (int i = 0; i < log.runs().size(); i++) {
@@ -138,15 +141,15 @@ final class Recovery {
         return selected.last().index() < ends.last().index() ? selected.withLost(ends.last(), why) : selected;
     }
 
-    /** The state while reading one segment. */
+    /** The state of recovery while it reads one segment. */
     private final class Scan {
         private final SegmentReader reader;
         private final boolean newest;
 
-        /** The position of the next record. */
+        /** The queue position at which the next record is expected. */
         private long place;
 
-        // A partial entry, whose last part is still to come.
+        // These fields describe a multi-record entry whose last part has not been read yet.
         private int parts;
         private long partsPlace;
         private long partsOffset;
@@ -182,7 +185,7 @@ final class Recovery {
             why = reader.gap();
             if (Place.segment(mark.place()) == reader.segment().number() && mark.place() >= place) {
                 applyMark(newest);
-                // Nothing is truncated here, so that tools can inspect it.
+                // The damaged end of the file is kept, so that tools can inspect it.
                 reader.segment().reached(Files.size(reader.segment().file()));
             } else if (newest && isUnreadable()) {
                 throw new CorruptLogException(
@@ -191,7 +194,7 @@ final class Recovery {
             }
         }
 
-        /** Whether a damaged record was never synced. */
+        /** Whether a damaged record is a torn write, which means that it was never synced. */
         private boolean isTorn(long damaged) throws IOException {
             if (newest && durable < damaged) {
                 try (SegmentReader rest = new SegmentReader(reader.segment())) {
@@ -204,7 +207,10 @@ final class Recovery {
             return newest && durable < damaged && !isUnreadable();
         }
 
-        /** After the last intact record. Data there was written, and may have been acknowledged without a sync. */
+        /**
+         * Whether the disk can't read a sector after the last intact record. That sector was written, and its entries
+         * may have been acknowledged without a sync.
+         */
         private boolean isUnreadable() {
             return reader.unreadable() >= reader.segment().bytes();
         }
@@ -233,7 +239,7 @@ final class Recovery {
             }
         }
 
-        /** A record about the log's bounds is lost. The state of the log before this record is uncertain. */
+        /** Notes that a bounds record is lost, which makes the log's state before this record uncertain. */
         private void missedChange(RecordHeader header) {
             uncertain = true;
             log = log.withChanges(header.changes());

@@ -3,8 +3,8 @@ package dev.huck.log.chronicle;
 import java.util.Arrays;
 
 /**
- * The runs of a log, in order. Immutable: additions use free places of an array that is shared with views that see
- * fewer runs, or a new array if the place is taken.
+ * An immutable, ordered list of a log's runs of entries. An append shares the array with the shorter list if the next
+ * slot is free, and copies the array otherwise.
  */
 final class Runs {
     static final Runs NONE = new Runs(new Run[0], 0, 0);
@@ -29,14 +29,14 @@ final class Runs {
         return array[from + number];
     }
 
-    /** Appends a run. Only the writer calls this. */
+    /** Returns a list with one more run. Only the writing thread calls this. */
     Runs plus(Run run) {
         Run[] target = array;
         int start = from;
         int end = to;
         if (end == target.length || target[end] != null) {
             target = Arrays.copyOf(
-                    Arrays.copyOfRange(array, from, to), Math.max(SMALLEST, 2 * size())); // the rest is free
+                    Arrays.copyOfRange(array, from, to), Math.max(SMALLEST, 2 * size())); // Leaves free slots for later appends.
             start = 0;
             end = size();
         }
@@ -44,7 +44,7 @@ final class Runs {
         return new Runs(target, start, end + 1);
     }
 
-    /** The position of the run that contains an index, which must not be before the first. */
+    /** Returns the number of the run that contains a log index. The index must not precede the first run. */
     int find(long index) {
         int low = from;
         int high = to - 1;
@@ -59,7 +59,7 @@ final class Runs {
         return low - from;
     }
 
-    /** Removes everything after an index. */
+    /** Returns the list without the runs that start after an index. */
     Runs endingAt(long index) {
         int end = to;
         while (end > from && array[end - 1].first() > index) {
@@ -68,7 +68,9 @@ final class Runs {
         return end == to ? this : new Runs(array, from, end);
     }
 
-    /** Removes the runs that end at or before an index; the last run ends with the log. */
+    /**
+     * Returns the list without the runs that end at or before an index. The last run ends at the index {@code last}.
+     */
     Runs beginningAfter(long index, long last) {
         if (last <= index) {
             return NONE;

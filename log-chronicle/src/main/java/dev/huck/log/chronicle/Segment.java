@@ -23,22 +23,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of the log. Chronicle names its files by the hour; a log's hours are counted from 1970, one per segment. Each
- * time the log is opened, its new segments go into a new queue, a directory named after the first of them. Chronicle
- * therefore never sees a queue that a dead process has left.
+ * One file of the log. Chronicle names its files by the hour, so segment N has the name of the Nth hour since 1970.
+ * Each time the log is opened, new segments go into a new queue, which is a directory named after its first segment.
+ * Chronicle therefore never opens a queue that a crashed process has left.
  *
- * <p>The directory's name also contains the queue's key, a random number that is part of the checksum of each header.
- * Damage to records can't lose it there.
+ * <p>The directory's name also contains the queue's key, a random number that is part of each header's checksum. Stored
+ * in the name, the key survives any damage to records.
  */
 final class Segment {
     private static final String QUEUE_PREFIX = "queue-";
     private static final Pattern QUEUE = Pattern.compile(QUEUE_PREFIX + "([0-7][0-9a-f]{7})-([0-9a-f]{8})");
     private static final Pattern QUEUE_OF_FORMAT_1 = Pattern.compile(QUEUE_PREFIX + "[0-7][0-9a-f]{7}");
-    private static final String OWN_FILE = "metadata.cq4t"; // Chronicle's
+    private static final String OWN_FILE = "metadata.cq4t"; // Chronicle creates this file in each queue.
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("yyyyMMdd-HH'F.cq4'", Locale.ROOT);
     private static final long SECONDS_PER_HOUR = 3600;
 
-    /** How many files all logs of the process keep open between reads, and how many are open. */
+    /** The limit for, and the current count of, files that all logs of the process keep open between reads. */
     private static final int MAX_IDLE = 64;
 
     static final AtomicInteger IDLE = new AtomicInteger();
@@ -47,7 +47,8 @@ final class Segment {
     private final Path file;
     private final int key;
 
-    // Files not used by any read at the moment. Not channels, because interrupting a reading thread would close them.
+    // Open files that no reader is using. They are not FileChannels, because interrupting a reading thread would close
+    // those.
     private final Queue<RandomAccessFile> idle = new ConcurrentLinkedQueue<>();
 
     private volatile boolean deleted;
@@ -59,7 +60,7 @@ final class Segment {
         this.key = (int) numberInName(queueOf(this), 2);
     }
 
-    /** The segments in a log's directory, oldest first. */
+    /** Lists the segments in a log's directory, oldest first. */
     static List<Segment> list(Path log) throws IOException {
         List<Segment> segments = new ArrayList<>();
         for (Path queue : queues(log)) {
@@ -76,7 +77,10 @@ final class Segment {
         return segments;
     }
 
-    /** The directories of queues, in no order; empty if the log's does not exist. */
+    /**
+     * Lists the queue directories of a log, in no particular order. The list is empty if the log's directory does not
+     * exist.
+     */
     static List<Path> queues(Path log) throws IOException {
         if (!Files.isDirectory(log)) {
             return List.of();
@@ -110,7 +114,7 @@ final class Segment {
         return Long.parseLong(name.group(group), 16);
     }
 
-    /** The queue that contains a segment. */
+    /** Returns the directory of the queue that contains a segment. */
     static Path queueOf(Segment segment) {
         Path parent = segment.file.getParent();
         if (parent == null) {
@@ -119,7 +123,7 @@ final class Segment {
         return parent;
     }
 
-    /** The highest number that names a queue; -1 if there is none. */
+    /** Returns the number of the newest queue's first segment, or -1 if there is no queue. */
     static int newestQueue(Path log) throws IOException {
         int newest = -1;
         for (Path queue : queues(log)) {
@@ -128,7 +132,7 @@ final class Segment {
         return newest;
     }
 
-    /** Deletes the directories of queues whose segments are gone, except for one that is in use, if any. */
+    /** Deletes the queue directories that contain no segments, except for the directory {@code used}. */
     static void deleteEmptyQueues(Path log, @Nullable Path used) throws IOException {
         for (Path queue : queues(log)) {
             if (!queue.equals(used)) {
@@ -141,7 +145,7 @@ final class Segment {
                 try {
                     Files.delete(queue);
                 } catch (DirectoryNotEmptyException e) {
-                    // it contains something else
+                    // The directory contains a foreign file, so it stays.
                 }
             }
         }
@@ -157,7 +161,7 @@ final class Segment {
             LocalDateTime hour = LocalDateTime.parse(file.getFileName().toString(), NAME);
             return Math.toIntExact(hour.toEpochSecond(ZoneOffset.UTC) / SECONDS_PER_HOUR);
         } catch (DateTimeException | ArithmeticException e) {
-            return null; // something else
+            return null; // The file is not a segment.
         }
     }
 
@@ -169,12 +173,12 @@ final class Segment {
         return file;
     }
 
-    /** The queue's key. */
+    /** Returns the random key of this segment's queue. */
     int key() {
         return key;
     }
 
-    /** The end of the written data. */
+    /** Returns the offset at which the segment's written data ends. */
     long bytes() {
         return bytes;
     }
@@ -183,7 +187,7 @@ final class Segment {
         bytes = end;
     }
 
-    /** Opens the file for one read, which must return it. */
+    /** Returns an open file for one read. The caller must hand it back with {@link #giveBack}. */
     RandomAccessFile borrow() throws IOException {
         RandomAccessFile kept = pollIdle();
         return kept != null ? kept : new RandomAccessFile(file.toFile(), "r");
@@ -214,9 +218,9 @@ final class Segment {
         return deleted;
     }
 
-    /** Deletes the file. Reads that have it open continue undisturbed. */
+    /** Deletes the segment's file. Readers that have the file open can continue. */
     void delete(Disk disk) throws IOException {
-        deleted = true; // first, because a read that does not find the file checks this
+        deleted = true; // Set first, because a reader that misses the file checks this flag.
         boolean gone = false;
         try {
             disk.delete(file);
@@ -227,7 +231,7 @@ final class Segment {
         closeFiles();
     }
 
-    /** Closes files; reads that have some open close theirs when they end. */
+    /** Closes the idle files. Active readers close their files when they finish. */
     void close() throws IOException {
         deleted = true;
         closeFiles();

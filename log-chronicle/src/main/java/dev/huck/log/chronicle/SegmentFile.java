@@ -9,15 +9,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * The newest segment's file, next to Chronicle's memory map of it. It is used to sync the file, because Chronicle's own
- * sync does not report failures, and to allocate disk space before Chronicle writes. In a memory map, a page that can't
- * be written causes a JVM error at some later time; here it is an exception.
+ * Direct access to the newest segment's file, beside Chronicle's memory map. It syncs the file, because Chronicle's own
+ * sync does not report failures. It also allocates disk space before Chronicle writes, so that a full disk causes an
+ * exception here and not a delayed JVM error in the memory map.
  */
 final class SegmentFile implements Closeable {
     private static final int PIECE = 1 << 20;
     private static final byte[] ZEROS = new byte[PIECE];
 
-    // What Chronicle may write beside a record: pages of its index.
+    // Extra space for the index pages that Chronicle may write beside a record.
     private static final int SLACK = 256 << 10;
 
     private final Path path;
@@ -40,10 +40,10 @@ final class SegmentFile implements Closeable {
     }
 
     /**
-     * Fills the file with zeros before the next record.
+     * Allocates disk space for the next record by writing zeros.
      *
-     * @param end of the written data
-     * @param bytes size of the record
+     * @param end the offset at which the written data ends
+     * @param bytes the size of the record
      */
     void reserve(long end, int bytes) throws IOException {
         reserved = Math.max(reserved, end);
@@ -55,13 +55,13 @@ final class SegmentFile implements Closeable {
         }
     }
 
-    /** Truncates the file after the end: allocated space, and what was being written when the process died. */
+    /** Truncates the file at an offset, which removes preallocated space and any torn write. */
     void cutOff(long end) throws IOException {
         file.setLength(Math.min(end, file.length()));
         disk.wrote();
     }
 
-    /** Makes the content survive a power failure, even on an interrupted thread. */
+    /** Syncs the file's content, even if the calling thread is interrupted. */
     void sync(boolean metadata) throws IOException {
         boolean interrupted = Thread.interrupted();
         try {
@@ -70,7 +70,7 @@ final class SegmentFile implements Closeable {
             }
             disk.force(path, channel, metadata);
         } catch (ClosedByInterruptException e) {
-            // An interrupt may have hidden the disk's error. The other descriptor still reports it.
+            // The interrupt may have hidden a disk error. The second file descriptor still reports that error.
             interrupted = true;
             disk.forceAgain(path, file);
         } finally {

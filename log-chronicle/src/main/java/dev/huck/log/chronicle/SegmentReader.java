@@ -11,16 +11,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the records of a segment's file without Chronicle: a tailer waits forever at a hole, and maps a gigabyte for a
- * damaged length.
+ * Reads the records of a segment's file without Chronicle, because Chronicle's tailer waits forever at a hole and maps
+ * a gigabyte when a length is damaged.
  *
- * <p>Chronicle's own data, the length before each record and occasional index pages, is skipped and not trusted. A
- * record is wherever there is an intact header; if none follows the previous record, the next one is searched for.
+ * <p>Chronicle's own data (a length prefix before each record, and occasional index pages) is skipped and not trusted.
+ * Records are recognised by their intact headers. If no header directly follows the previous record, the reader
+ * searches for the next header.
  */
 final class SegmentReader implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentReader.class);
 
-    /** Chronicle's length before each record. Records begin at multiples of it. */
+    /** The size of Chronicle's length prefix before each record. Records begin at multiples of this size. */
     private static final int WORD = Integer.BYTES;
 
     private static final int SECTOR = 4096;
@@ -33,7 +34,7 @@ final class SegmentReader implements Closeable {
     private final RandomAccessFile file;
     private final RecordCodec codec;
 
-    // The part of the file that was read last.
+    // A buffer with the part of the file that was read last.
     private byte[] window = NOTHING;
     private long windowStart;
     private int windowLength;
@@ -43,7 +44,8 @@ final class SegmentReader implements Closeable {
     private long next;
     private long offset;
 
-    // The end of the record before the last one read: where that one should be, except for a page of Chronicle's.
+    // The offset at which the search for the current record began. The record starts there unless a Chronicle index
+    // page or damage lies in between.
     private long expected;
     private @Nullable RecordHeader header;
 
@@ -57,12 +59,12 @@ final class SegmentReader implements Closeable {
         return segment;
     }
 
-    /** Continues with the record at this offset, or the first one after it. */
+    /** Positions the reader so that it continues with the first record at or after an offset. */
     void moveTo(long newOffset) {
         next = newOffset;
     }
 
-    /** Reads the next intact header, wherever it is; null if there is none. */
+    /** Searches for the next intact header and returns it, or null if there is none. */
     @Nullable
     RecordHeader next() throws IOException {
         expected = next;
@@ -79,7 +81,7 @@ final class SegmentReader implements Closeable {
         return null;
     }
 
-    /** Compares the format and the first half of the place, which avoids most checksums in a search. */
+    /** Checks the format byte and the segment number, which avoids most checksum computations during a search. */
     private boolean mayBeHeader(int at) {
         return window[at + 4] != 0
                 && window[at + 11] == (byte) segment.number()
@@ -91,7 +93,7 @@ final class SegmentReader implements Closeable {
         return offset;
     }
 
-    /** The end of the last record read, or where the first one would begin. */
+    /** Returns the offset at which the current record ends, or at which the failed search for a record began. */
     long end() {
         return header == null ? expected : end(header);
     }
@@ -100,12 +102,12 @@ final class SegmentReader implements Closeable {
         return offset + WORD + RecordCodec.HEADER_BYTES + record.length();
     }
 
-    /** Describes the place before the last record read where a record is missing. */
+    /** Describes, for an error message, the offset at which a record was expected but not found. */
     String gap() {
         return segment.file() + ", offset " + expected + ": no intact record found";
     }
 
-    /** The payload of the last record read, valid until the next call; null if it is damaged. */
+    /** Returns the current record's payload, which is valid until the next call, or null if the payload is damaged. */
     @Nullable
     Slice payload() throws IOException {
         RecordHeader current = current();
@@ -117,7 +119,7 @@ final class SegmentReader implements Closeable {
         return codec.matches(current, payload) ? payload : null;
     }
 
-    /** Describes a damaged payload. */
+    /** Describes the current record's damaged payload for an error message. */
     String damage() {
         return segment.file() + ", offset " + offset + ": " + current().name()
                 + ": payload checksum mismatch, expected "
@@ -140,7 +142,7 @@ final class SegmentReader implements Closeable {
         return (int) (position - windowStart);
     }
 
-    /** Reads until the window holds this many bytes; false if the file is too short. */
+    /** Loads a range of the file into the window. Returns false if the file is too short. */
     private boolean load(long position, int count) throws IOException {
         if (position >= windowStart && position + count <= windowStart + windowLength) {
             return true;
@@ -169,19 +171,19 @@ final class SegmentReader implements Closeable {
     }
 
     /**
-     * Reads more data into the window. What stays unreadable after retries is treated as zeros, which are never a
-     * record.
+     * Reads more data into the window. A sector that stays unreadable after retries is read as zeros, which never form
+     * a record.
      */
     private int read(int most) throws IOException {
         long position = windowStart + windowLength;
-        // The sectors before and after the bad one are intact.
+        // Retries read a single sector, because the sectors around a bad sector may be intact.
         int sector = (int) Math.min(most, SECTOR - position % SECTOR);
         for (int attempt = 1; ; attempt++) {
             try {
                 file.seek(position);
                 return file.read(window, windowLength, attempt == 1 ? most : sector);
             } catch (IOException e) {
-                // One bad sector suggests more, and is no longer a coincidence.
+                // After one bad sector, further read errors are unlikely to be transient, so they get fewer retries.
                 boolean isFirst = unreadable < 0;
                 if (attempt == ATTEMPTS || (attempt > 1 && !isFirst)) {
                     if (isFirst) {
@@ -199,7 +201,7 @@ final class SegmentReader implements Closeable {
         }
     }
 
-    /** The last sector that the disk could not read; -1 if there was none. */
+    /** Returns the offset of the last sector that the disk could not read, or -1 if there was none. */
     long unreadable() {
         return unreadable;
     }

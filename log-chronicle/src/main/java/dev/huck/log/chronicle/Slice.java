@@ -4,13 +4,13 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A part of an array that belongs to somebody else.
+ * A range of a byte array, which is shared and not copied.
  *
- * @param bytes the array
- * @param offset of the part
- * @param length of the part
+ * @param bytes the shared array
+ * @param offset where the range starts
+ * @param length the number of bytes in the range
  */
-@SuppressWarnings("ArrayRecordComponent") // never compared
+@SuppressWarnings("ArrayRecordComponent") // Slices are never compared.
 record Slice(byte[] bytes, int offset, int length) {
 
     static Slice of(byte[] bytes) {

@@ -11,19 +11,19 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * Records in its own file up to which place the queue was synced, and the log's bounds there. Missing data before that
- * place is therefore recognised as damage rather than a torn write, and the last entry is known even if its record is
- * damaged. Records contain this too, but only for the records before them.
+ * A small file that records the queue position up to which the log was synced, and the log's bounds at that position.
+ * Data missing before that position is therefore recognised as damage rather than a torn write, and the last entry is
+ * known even if its record is damaged. Record headers carry the synced position too, but only for earlier records.
  *
- * <p>It is written after a sync, so it never claims more than a sync has confirmed. It is not synced itself: a power
- * failure may take its last update, or everything if it was being overwritten, and then less is detected. The boot id
- * tells whether there was one.
+ * <p>The marker is written after a sync, so it never claims more than a sync has confirmed. The marker itself is not
+ * synced: a power failure may lose its last update or corrupt it, and then less damage is detected. A changed boot id
+ * reveals that a power failure may have happened.
  *
- * <p>Content: format version (1 byte), CRC32C of the rest (4), CRC32C of the boot id (4), place (8), changes of the
- * bounds (4), last entry (16), length of the following (4), {@link Ends#encode}.
+ * <p>Content: format version (1 byte), CRC32C of the rest (4), CRC32C of the boot id (4), queue position (8), count of
+ * bounds changes (4), last entry (16), length of the following (4), {@link Ends#encode}.
  */
 final class SyncedMark implements Closeable {
-    /** The file's name. */
+    /** The name of the marker file in the log's directory. */
     static final String FILE = "synced";
 
     private static final byte FORMAT = 2;
@@ -31,7 +31,7 @@ final class SyncedMark implements Closeable {
     private static final int SUM_BYTES = 1 + Integer.BYTES;
     private static final int HEADER_BYTES = SUM_BYTES + 3 * Integer.BYTES + 3 * Long.BYTES;
 
-    /** The file's content. */
+    /** The decoded content of the marker file. */
     private record Word(long place, Ends ends, boolean current) {
         static final Word NONE = new Word(Place.NONE, LogView.EMPTY.ends(), false);
     }
@@ -49,12 +49,15 @@ final class SyncedMark implements Closeable {
         this.place = found.place;
     }
 
-    /** Creates the file if needed. Its existence marks a directory as a log, so it is created first. */
+    /**
+     * Creates the marker file if it is missing. Its existence identifies a directory as a log, so it is created before
+     * any other file.
+     */
     static void create(Path log) throws IOException {
         new RandomAccessFile(log.resolve(FILE).toFile(), "rw").close();
     }
 
-    /** Opens or creates the file. */
+    /** Opens or creates the marker file. */
     static SyncedMark open(Path log) throws IOException {
         RandomAccessFile file = new RandomAccessFile(log.resolve(FILE).toFile(), "rw");
         boolean opened = false;
@@ -72,17 +75,20 @@ final class SyncedMark implements Closeable {
         }
     }
 
-    /** The place; {@link Place#NONE} if the file is new, damaged or has another format. */
+    /**
+     * Returns the synced queue position, or {@link Place#NONE} if the marker file is new, damaged or has another
+     * format.
+     */
     long place() {
         return place;
     }
 
-    /** The log's bounds at that place, when the file was opened. */
+    /** Returns the log's bounds that the marker file held when it was opened. */
     Ends ends() {
         return found.ends;
     }
 
-    /** Whether this was the last update, as far as is known: no power failure can have taken a later one. */
+    /** Whether the marker was written since the last boot, so that no power failure can have lost a later update. */
     boolean isCurrent() {
         return found.current;
     }

@@ -20,18 +20,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random logs with random damage in any place: a log is opened with the ends that it had, or not at all, and no entry is read
- * that is not the one that was there.
+ * Damages random logs in random places. Each log must either open with its original bounds or be refused, and a read
+ * must never return a wrong entry.
  */
 @Tag("long")
 class AnyDamageTest {
     private static final int LOGS = Integer.getInteger("huck.log.damaged", 40);
-    private static final long SEGMENT_BYTES = 150_000; // of which most are Chronicle's
+    private static final long SEGMENT_BYTES = 150_000; // Chronicle's own data takes most of this.
 
     @TempDir
     private Path folder;
 
-    /** What the log should hold, by index. */
+    /** The entries that the log should contain, by index. */
     private final TreeMap<Long, LogEntry> entries = new TreeMap<>();
 
     private LogPosition base = LogPosition.START;
@@ -109,7 +109,7 @@ class AnyDamageTest {
         }
     }
 
-    /** Changes some bytes, few or many, or takes a file away. */
+    /** Overwrites a random number of bytes in a segment, or deletes a segment's file. */
     private static String damage(Path directory, Random random) throws IOException {
         List<Path> files = Logs.files(directory);
         if (files.isEmpty()) {
@@ -136,7 +136,7 @@ class AnyDamageTest {
         }
     }
 
-    /** Somewhere in a record: most of a file is Chronicle's own, and nobody needs it. */
+    /** Returns a random offset within a record. Most of a file is Chronicle's own data, where damage has no effect. */
     private static long record(Path directory, Path file, Random random) throws IOException {
         List<Long> records = new ArrayList<>(List.of(0L));
         Segment segment = segment(directory, file);

@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Where the records of a log are, and how an entry is damaged. */
+/** Locates and damages the records of a Chronicle log, for the log store contract. */
 final class ChronicleFaults implements LogStoreFaults {
     private static final int CHRONICLES_HEADER_BYTES = 500;
 
-    /** Chronicle's own, before each record. */
+    /** The size of Chronicle's length prefix before each record. */
     private static final int WORD = 4;
 
     @Override
@@ -36,7 +36,7 @@ final class ChronicleFaults implements LogStoreFaults {
         }
     }
 
-    /** The first and the last of each kind, what Chronicle writes at the beginning of a file, and the mark. */
+    /** Returns the first and last record of each type, Chronicle's file header, and the sync marker. */
     @Override
     public List<StoredRecord> records(Path directory) throws IOException {
         List<StoredRecord> records = new ArrayList<>();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 
-/** Holds the store to the contract. */
+/** Runs the log store contract against the Chronicle store. */
 @Tag("long")
 class ChronicleLogStoreContractTest extends LogStoreContract {
     @Override

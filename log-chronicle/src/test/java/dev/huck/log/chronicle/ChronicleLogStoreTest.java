@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is this store's own: segments, threads, large entries, space. */
+/** Tests the behaviour that is specific to the Chronicle store: segments, threads, large entries and disk space. */
 class ChronicleLogStoreTest {
     @TempDir
     private Path directory;
@@ -205,7 +205,10 @@ class ChronicleLogStoreTest {
         }
     }
 
-    /** Memory is for runs of entries, none of which is shorter than tens of kilobytes unless the log was changed there. */
+    /**
+     * The in-memory index has one element per run of entries, and a run covers tens of kilobytes unless the log was
+     * changed there.
+     */
     @Test
     @Timeout(120)
     @Tag("ci")
@@ -219,7 +222,7 @@ class ChronicleLogStoreTest {
                 store.append(entries);
             }
             assertTrue(store.log.runs().size() < 2_000, () -> store.log.runs().size() + " runs");
-            // And no read has far to go to its first entry.
+            // There are also enough runs that no read has to skip many entries.
             assertTrue(store.log.runs().size() > 1_000, () -> store.log.runs().size() + " runs");
         }
         try (ChronicleLogStore store = Logs.open(directory)) {
@@ -243,10 +246,10 @@ class ChronicleLogStoreTest {
         assertFalse(new ChronicleLogStoreProvider().existsIn(directory.resolve("missing")));
     }
 
-    /** What is killed while it makes a log leaves a directory of which it is known whose it is. */
+    /** A process that is killed while it creates a log must leave a directory that this store recognises as its own. */
     @Test
     void aDirectoryHoldsALogFromItsFirstFileOn() throws IOException {
-        Files.createDirectory(directory.resolve(LogDirectory.LOCK)); // which can't be locked
+        Files.createDirectory(directory.resolve(LogDirectory.LOCK)); // Makes locking fail.
         assertThrows(IOException.class, () -> Logs.open(directory));
         assertTrue(new ChronicleLogStoreProvider().existsIn(directory));
     }

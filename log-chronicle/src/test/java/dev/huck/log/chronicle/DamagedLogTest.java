@@ -32,10 +32,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Damage to what was synced costs the entries that were there, and is never cut off; what was never synced is cut off. */
+/**
+ * Tests damaged Chronicle logs. Damage to synced data loses only the affected entries and never truncates the log.
+ * Damage to unsynced data truncates the log there.
+ */
 @Tag("long")
 class DamagedLogTest {
-    private static final int HEADER = Integer.BYTES; // behind the document's word
+    private static final int HEADER = Integer.BYTES; // The header follows Chronicle's length prefix.
     private static final int PAYLOAD = HEADER + RecordCodec.HEADER_BYTES;
 
     @TempDir
@@ -55,7 +58,7 @@ class DamagedLogTest {
         List<Long> lost = new ArrayList<>();
         List<Long> there = new ArrayList<>();
         try (SegmentReader whole = new SegmentReader(segment)) {
-            segment.giveBack(new BadSector(segment.file(), sector)); // the next who wants to read it gets this one
+            segment.giveBack(new BadSector(segment.file(), sector)); // The next reader gets this faulty file.
             for (RecordHeader header = whole.next(); header != null; header = whole.next()) {
                 boolean isHit = whole.offset() < sector + BadSector.BYTES && whole.end() > sector;
                 (isHit ? lost : there).add(header.place());
@@ -74,7 +77,7 @@ class DamagedLogTest {
         segment.close();
     }
 
-    /** It was written, and a process that was killed may have acknowledged it without a sync. */
+    /** An unreadable sector was written, and a killed process may have acknowledged its entries without a sync. */
     @Test
     void whatIsNotSyncedAndCannotBeReadIsNotTakenForWhatWasNeverWritten() throws IOException {
         Path log = folder.resolve("unsynced");
@@ -93,7 +96,7 @@ class DamagedLogTest {
         } finally {
             segment.close();
         }
-        // And where nothing whole is behind it.
+        // Repeat the test with no intact record after the unreadable sector.
         try (RandomAccessFile file = new RandomAccessFile(segment.file().toFile(), "rw")) {
             file.setLength(sector + BadSector.BYTES);
         }
@@ -108,7 +111,10 @@ class DamagedLogTest {
         }
     }
 
-    /** Ways to damage a record, in place. The word before each is Chronicle's, and nobody needs it. */
+    /**
+     * Ways to damage a record in place. Damage to Chronicle's length prefix loses nothing, because the reader ignores
+     * the prefix.
+     */
     enum Damage {
         PAYLOAD_BIT(1) {
             @Override
@@ -119,7 +125,7 @@ class DamagedLogTest {
         HEADER_BIT(1) {
             @Override
             void happenTo(Found record) throws IOException {
-                record.flip(HEADER + 16 + 7); // the index
+                record.flip(HEADER + 16 + 7); // a bit of the index
             }
         },
         DURABLE_BIT(1) {
@@ -128,7 +134,7 @@ class DamagedLogTest {
                 record.flip(HEADER + 32 + 3);
             }
         },
-        /** As if there were less padding, or more. */
+        /** Makes the length prefix wrong by one byte. */
         LENGTH_LOW_BIT(0) {
             @Override
             void happenTo(Found record) throws IOException {
@@ -162,7 +168,7 @@ class DamagedLogTest {
         NOT_COMPLETE(0) {
             @Override
             void happenTo(Found record) throws IOException {
-                record.flip(3); // 0x10 of the length's last byte
+                record.flip(3); // bit 0x10 of the length's last byte
                 record.write(3, (byte) 0x80);
             }
         },
@@ -185,7 +191,7 @@ class DamagedLogTest {
             }
         };
 
-        /** How many entries of a log of short ones are lost by it, at most. */
+        /** The maximum number of short entries that this damage loses. */
         final int cost;
 
         Damage(int cost) {
@@ -227,7 +233,7 @@ class DamagedLogTest {
         assertCost(damage, 201);
     }
 
-    /** Though no record behind it says that it was synced, or even there. */
+    /** The damage is reported even though no later entry shows that the last entries existed and were synced. */
     @ParameterizedTest
     @EnumSource
     void theLastEntriesMayBeDamaged(Damage damage) throws IOException {
@@ -244,14 +250,14 @@ class DamagedLogTest {
         try (ChronicleLogStore store = Logs.open(copy)) {
             assertLost(store, index, damage.cost, record);
         }
-        assertTrue(contents(copy).entrySet().containsAll(before.entrySet()), "nothing is changed");
+        assertTrue(contents(copy).entrySet().containsAll(before.entrySet()), "opening must not change existing files");
         try (ChronicleLogStore store = Logs.open(copy)) {
             store.append(Logs.entries(401, 402, 2));
             store.sync();
             assertLost(store, index, damage.cost, record);
         }
         try (ChronicleLogStore store = Logs.open(copy)) {
-            assertEquals(new LogPosition(402, 2), store.last(), "nor is it forgotten");
+            assertEquals(new LogPosition(402, 2), store.last(), "the log must keep its last entry after reopening");
             assertLost(store, index, damage.cost, record);
         }
     }
@@ -301,7 +307,7 @@ class DamagedLogTest {
         }
     }
 
-    /** As when a power cut takes the last word of the mark. */
+    /** Simulates a power failure that loses the sync marker's last update. */
     @Test
     void aLaterRecordSaysThatADamagedOneWasSynced() throws IOException {
         try (ChronicleLogStore store = Logs.open(directory)) {
@@ -312,7 +318,7 @@ class DamagedLogTest {
         Files.delete(directory.resolve(SyncedMark.FILE));
         Found tail = Logs.find(directory, Kind.ENTRY, 415);
         Found synced = Logs.find(directory, Kind.ENTRY, 405);
-        // Of all between them nothing is left, and no length says where the next begins.
+        // Erase all records between the two, including the length prefixes.
         synced.write(0, new byte[(int) (tail.offset() - synced.offset())]);
         try (ChronicleLogStore store = Logs.open(directory)) {
             assertEquals(420, store.last().index());
@@ -323,7 +329,7 @@ class DamagedLogTest {
         }
     }
 
-    /** A length that leads out of the file, or past all records, hides none of them. */
+    /** A damaged first length prefix that points beyond the file or past all records must not hide any record. */
     @ParameterizedTest
     @ValueSource(ints = {0x7FFF_FFF0, 0x4000_8000, 0x4001_0000, 0x5000_0000})
     void noDamagedFirstWordHidesASegment(int word) throws IOException {
@@ -339,7 +345,7 @@ class DamagedLogTest {
         }
     }
 
-    /** A client may send what looks like a record, in the place where it will be: of the queue's key it knows nothing. */
+    /** A client can send a payload that looks like a record at the right offset, but does not know the queue's key. */
     @Test
     void whatAnEntryHoldsSaysNothingOfTheLog() throws IOException {
         Path forged = folder.resolve("forged");
@@ -372,7 +378,7 @@ class DamagedLogTest {
         }
     }
 
-    /** Of an entry 9, in the second place behind one that is in the log. */
+    /** Returns a forged header of entry 9, at the queue position that follows entry 2. */
     private static byte[] header(int key, long offset) {
         byte[] header = new byte[RecordCodec.HEADER_BYTES];
         RecordCodec codec = new RecordCodec(key);
@@ -382,7 +388,7 @@ class DamagedLogTest {
         return header;
     }
 
-    /** A write that the disk made elsewhere, of an entry that was in the log before. */
+    /** Simulates a misdirected write that puts a part of another entry in place of the right part. */
     @Test
     void aPartThatIsNotTheEntrysOwnIsReported() throws IOException {
         byte[] large = new byte[QueueWriter.MAX_PAYLOAD + 100];
@@ -417,7 +423,7 @@ class DamagedLogTest {
         Files.write(directory.resolve(SyncedMark.FILE), new byte[] {1, 2, 3});
         Damage.PAYLOAD_BIT.happenTo(Logs.find(directory, Kind.ENTRY, 400));
         try (ChronicleLogStore store = Logs.open(directory)) {
-            assertEquals(400, store.last().index(), "the record says so that was written when the log was closed");
+            assertEquals(400, store.last().index(), "the record written at close proves the sync");
         }
         Damage.HEADER_BIT.happenTo(Logs.find(directory, Kind.SEGMENT, 400));
         try (ChronicleLogStore store = Logs.open(directory)) {
@@ -425,7 +431,7 @@ class DamagedLogTest {
         }
     }
 
-    /** What it says is known from the segments before. */
+    /** The bounds in a segment's first record are also known from the earlier segments. */
     @ParameterizedTest
     @EnumSource
     void aDamagedFirstRecordOfASegmentCostsNoEntryButThoseBesideIt(Damage damage) throws IOException {
@@ -464,7 +470,7 @@ class DamagedLogTest {
         }
     }
 
-    /** Where its records begin, or in their middle. */
+    /** The file is truncated either before its first entry or in the middle of its entries. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 70, 199})
     void aFileThatWasCutOffCostsWhatWasThere(int left) throws IOException {
@@ -490,7 +496,7 @@ class DamagedLogTest {
         }
     }
 
-    /** Some entries at the end of a file, or all. */
+    /** Asserts that a segment has lost its last entries, or all its entries, and that the other segment is intact. */
     private static void assertLost(Path log, long first, long last, boolean all) throws IOException {
         for (int i = 0; i < 2; i++) {
             try (ChronicleLogStore store = Logs.open(log)) {
@@ -527,7 +533,7 @@ class DamagedLogTest {
         }
     }
 
-    /** A write that the disk made elsewhere: a whole record, in a place that is not its own. */
+    /** Simulates a misdirected write: an intact record ends up at the offset of another record. */
     @Test
     void anIntactRecordInThePlaceOfAnotherIsNone() throws IOException {
         Found one = Logs.find(directory, Kind.ENTRY, 310);
@@ -537,7 +543,7 @@ class DamagedLogTest {
         }
     }
 
-    /** A write that never reached the disk, in a file that was used before: the old records are there. */
+    /** Simulates a lost write that leaves the records of an older segment in a newer segment's file. */
     @Test
     void anOlderSegmentInThePlaceOfANewerOneIsNone() throws IOException {
         List<Path> files = Logs.files(directory);
@@ -553,7 +559,7 @@ class DamagedLogTest {
         assertFalse(refused instanceof CorruptLogException);
     }
 
-    /** Whose directories of queues have no key in their names. */
+    /** In format 1, the names of the queue directories have no key. */
     @Test
     void anEarlierFormatIsRefusedByItsNumber() throws IOException {
         Files.createDirectory(directory.resolve("queue-00000000"));
@@ -603,7 +609,7 @@ class DamagedLogTest {
         }
     }
 
-    /** Every file but the lock, by its checksum. */
+    /** Returns the checksum of every file in a directory, by path. */
     private static Map<String, String> contents(Path directory) throws IOException {
         Map<String, String> contents = new TreeMap<>();
         try (var all = Files.walk(directory)) {

@@ -21,14 +21,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is synced, when, and what a failure ends. */
+/** Tests which files the Chronicle store syncs and in which order, and how the store behaves after a disk failure. */
 class DurabilityTest {
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
 
     @TempDir
     private Path folder;
 
-    /** Notes what it is asked for, and fails when it is told to. */
+    /** Records the sync operations, and fails on demand. */
     private class TestedDisk implements Disk {
         private final List<String> asked = new ArrayList<>();
         private int failing = Integer.MAX_VALUE;
@@ -55,7 +55,7 @@ class DurabilityTest {
         @Override
         public void syncDirectory(Path directory) throws IOException {
             String name = folder.toRealPath().relativize(directory).toString();
-            asked(name.replaceFirst("(queue-.{8}).*", "$1")); // without its key
+            asked(name.replaceFirst("(queue-.{8}).*", "$1")); // Omits the queue's random key.
             Disk.REAL.syncDirectory(directory);
         }
 
@@ -103,14 +103,14 @@ class DurabilityTest {
             store.sync();
             disk.take();
             store.append(Logs.entries(1, 1, 1));
-            // Its first record fills a segment so small.
+            // The initial bounds record already fills such a small segment.
             assertEquals(List.of("file and length", "log/queue-00000000"), disk.take());
             store.append(Logs.entries(2, 2, 1));
             assertEquals(List.of("file", "file and length", "log/queue-00000000"), disk.take());
             store.sync();
             assertEquals(List.of("file"), disk.take());
             store.sync();
-            assertEquals(List.of(), disk.take(), "there is nothing new");
+            assertEquals(List.of(), disk.take(), "nothing is left to sync");
         }
     }
 
@@ -129,7 +129,7 @@ class DurabilityTest {
             Segment newest = segments.get(segments.size() - 1);
             disk.take();
             try (ChronicleLogStore store = open(Logs.LARGE)) {
-                assertEquals(List.of(), disk.take(), "no open vouches for anything");
+                assertEquals(List.of(), disk.take(), "opening must not sync anything");
                 assertEquals(newest.number(), Place.segment(mark()));
                 change.make(store);
                 assertEquals(
@@ -175,7 +175,7 @@ class DurabilityTest {
                 IOException refused = assertThrows(IOException.class, change);
                 assertTrue(refused.getMessage().contains(failed.getMessage()), refused::getMessage);
             }
-            assertEquals(List.of(), disk.take(), "the disk is not asked again");
+            assertEquals(List.of(), disk.take(), "a failed store must not sync again");
             assertEquals(Logs.described(Logs.entries(1, 3, 1)), Logs.read(store));
         }
     }
@@ -233,7 +233,7 @@ class DurabilityTest {
                 long before = mark();
                 IOException failed = assertThrows(IOException.class, store::sync);
                 assertTrue(failed.getMessage().contains("Input/output error"), failed::getMessage);
-                IOException refused = assertThrows(IOException.class, store::sync, "it is final");
+                IOException refused = assertThrows(IOException.class, store::sync, "the failure must be permanent");
                 assertTrue(refused.getMessage().contains(failed.getMessage()), refused::getMessage);
                 assertEquals(before, mark());
             }
@@ -272,7 +272,7 @@ class DurabilityTest {
             disk.failsOnce = true;
             disk.asked.clear();
             assertThrows(IOException.class, store::sync);
-            assertEquals(files, Logs.files(folder).size(), "what makes them dead is not synced");
+            assertEquals(files, Logs.files(folder).size(), "no deletion before the compaction is synced");
         }
         try (ChronicleLogStore store = open(Logs.ONE_ENTRY)) {
             store.sync();
@@ -330,7 +330,7 @@ class DurabilityTest {
         int idle = Segment.IDLE.get();
         for (int i = 0; i < 5; i++) {
             assertThrows(IOException.class, () -> open(Logs.ONE_ENTRY));
-            // Of this log alone: Chronicle closes its own files some time after it is closed.
+            // Only this log's read-only files are checked, because Chronicle closes its own files with a delay.
             assertEquals(List.of(), openForReading(), "opened " + (i + 1) + " times");
             assertEquals(idle, Segment.IDLE.get());
         }
@@ -349,7 +349,7 @@ class DurabilityTest {
                         open.add(file);
                     }
                 } catch (NoSuchFileException e) {
-                    // the one by which they are listed
+                    // This descriptor was closed while the descriptors were listed.
                 }
             }
         }
@@ -365,7 +365,7 @@ class DurabilityTest {
             assertEquals(idle + 1, Segment.IDLE.get());
             disk.asked.clear();
             disk.failing = 0;
-            assertThrows(IOException.class, () -> store.append(Logs.entries(2, 2, 1)), "the sync before it");
+            assertThrows(IOException.class, () -> store.append(Logs.entries(2, 2, 1)), "the sync before the roll must fail");
         }
         assertEquals(idle, Segment.IDLE.get());
         disk.failing = Integer.MAX_VALUE;
@@ -406,17 +406,17 @@ class DurabilityTest {
             for (int index = 1; index <= 3; index++) {
                 store.append(Logs.entries(index, index, 1));
                 store.sync();
-                assertTrue(Thread.interrupted(), "it is kept for the thread's owner");
+                assertTrue(Thread.interrupted(), "the interrupt status must be kept");
             }
             store.append(Logs.entries(4, 4, 1));
             failing[0] = true;
             IOException failed = assertThrows(IOException.class, store::sync);
             assertTrue(failed.getMessage().contains("Input/output error"), failed::getMessage);
-            assertTrue(Thread.interrupted(), "it is kept for the thread's owner");
+            assertTrue(Thread.interrupted(), "the interrupt status must be kept");
         }
     }
 
-    /** Else a power cut could bring the old end back, and with it the want of what was deleted. */
+    /** Otherwise a power failure could restore the old bounds, which need the deleted segments. */
     @Test
     void segmentsAreDeletedOnlyOnceTheEndThatMovedIsOnDisk() throws IOException {
         int files;
@@ -441,7 +441,7 @@ class DurabilityTest {
         }
     }
 
-    /** At the lowest durability nobody asks for a sync. */
+    /** At the lowest durability level the engine rarely calls sync. */
     @Test
     void aLogThatIsNeverSyncedGivesItsSegmentsBack() throws IOException {
         try (ChronicleLogStore store = open(Logs.ONE_ENTRY)) {
@@ -453,13 +453,16 @@ class DurabilityTest {
         }
     }
 
-    /** The newest segment says it, also when it holds no entry; without it a log would be refused after a power cut. */
+    /**
+     * The newest segment records the log's bounds even if it holds no entry. Without that segment, the log could not be
+     * opened after a power failure.
+     */
     @Test
     void aFullDiskDoesNotCostTheSegmentThatSaysWhereTheLogEnds() throws IOException {
         try (ChronicleLogStore store = open(Logs.ONE_ENTRY)) {
             store.append(List.of(new LogEntry(1, 1, new byte[9 << 20])));
             store.append(Logs.entries(2, 3, 1));
-            disk.refusesDeletion = true; // so that there is something to relieve the disk of
+            disk.refusesDeletion = true; // Leaves an obsolete segment to delete later.
             store.truncatePrefix(1);
         }
         try (ChronicleLogStore store = open(Logs.LARGE)) {
@@ -470,13 +473,13 @@ class DurabilityTest {
         Path newest = files.get(files.size() - 1);
         disk.usable = 0;
         disk.asked.clear();
-        disk.failing = 2; // as a power cut behind the deletion
+        disk.failing = 2; // Simulates a power failure after the deletion.
         assertThrows(IOException.class, () -> {
             try (ChronicleLogStore store = open(Logs.LARGE)) {
                 store.sync();
             }
         });
-        assertFalse(Files.exists(files.get(0)), "it was relieved");
+        assertFalse(Files.exists(files.get(0)), "the obsolete segment must be deleted");
         assertTrue(Files.exists(newest));
         disk.usable = Long.MAX_VALUE;
         disk.failing = Integer.MAX_VALUE;

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes of their own, on the module path and on the class path, with and without the flags. */
+/**
+ * Opens a log in child JVMs, on the module path and on the class path, with and without the flags that Chronicle needs.
+ */
 class JvmFlagsTest {
     private static final Ended OPENED = new Ended("opened", "");
 
@@ -39,7 +41,7 @@ class JvmFlagsTest {
                         + String.join(" ", flags),
                 ended.out);
         assertEquals("", ended.err);
-        assertFalse(Files.exists(log), "nothing is made");
+        assertFalse(Files.exists(log), "no log may be created");
     }
 
     @Test
@@ -79,7 +81,7 @@ class JvmFlagsTest {
             process.destroyForcibly();
         }
         List<String> errors = Files.readAllLines(err).stream()
-                .filter(line -> !line.startsWith("SLF4J")) // has no logger, and says so
+                .filter(line -> !line.startsWith("SLF4J")) // SLF4J warns that it has no logging backend.
                 .toList();
         return new Ended(Files.readString(out).strip(), String.join("\n", errors));
     }

@@ -14,9 +14,9 @@ import java.util.Locale;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Logs for tests, and places in their files. */
+/** Test helpers that create and read Chronicle logs, and locate records in their files. */
 final class Logs {
-    /** So small that one entry fills a segment. */
+    /** A segment size so small that one entry fills a segment. */
     static final long ONE_ENTRY = 1;
 
     static final long LARGE = 64 << 20;
@@ -42,7 +42,7 @@ final class Logs {
                 .toList();
     }
 
-    /** Gives back all the space that can be. */
+    /** Shrinks a store until it can release no more disk space. */
     static void shrink(LogStore store) throws IOException {
         boolean more = true;
         while (more) {
@@ -50,7 +50,7 @@ final class Logs {
         }
     }
 
-    /** All that can be read, as text. */
+    /** Reads all entries and returns them as text. */
     static List<String> read(LogStore store) throws IOException {
         List<String> read = new ArrayList<>();
         store.read(store.base().index() + 1, entry -> {
@@ -60,7 +60,7 @@ final class Logs {
         return read;
     }
 
-    /** The same, of a damaged log: all that is whole. */
+    /** Reads all intact entries of a damaged log and returns them as text. */
     static List<String> readAround(LogStore store) throws IOException {
         List<String> read = new ArrayList<>();
         long next = store.base().index() + 1;
@@ -82,9 +82,9 @@ final class Logs {
         return entry.index() + "@" + entry.term() + ":" + new String(entry.payload(), StandardCharsets.ISO_8859_1);
     }
 
-    /** A document in a file: where its word is. */
+    /** The file and offset of a record's length prefix. */
     record Found(Path file, long offset) {
-        /** Changes bytes, counted from the document's word. */
+        /** Overwrites bytes at an offset relative to the record's length prefix. */
         void write(long at, byte... bytes) throws IOException {
             try (RandomAccessFile file = new RandomAccessFile(file().toFile(), "rw")) {
                 file.seek(offset + at);
@@ -112,7 +112,7 @@ final class Logs {
         }
     }
 
-    /** The newest record of a kind that is about an index. */
+    /** Finds the newest record with the given type and log index. */
     static Found find(Path directory, Kind kind, long index) throws IOException {
         Found found = null;
         for (Segment segment : Segment.list(directory)) {
@@ -131,7 +131,7 @@ final class Logs {
         return found;
     }
 
-    /** The directory of a queue that is there. */
+    /** Returns the directory of the existing queue that starts with the given segment number. */
     static Path queue(Path log, int first) throws IOException {
         String prefix = String.format(Locale.ROOT, "queue-%08x-", first);
         return Segment.queues(log).stream()
@@ -140,7 +140,7 @@ final class Logs {
                 .orElseThrow();
     }
 
-    /** Makes an entry's record one of a format that is unknown. */
+    /** Rewrites an entry's record with an unknown format version and a valid checksum. */
     static void writeUnknownFormat(Path directory, long index) throws IOException {
         Found record = find(directory, Kind.ENTRY, index);
         byte[] header = new byte[RecordCodec.HEADER_BYTES];

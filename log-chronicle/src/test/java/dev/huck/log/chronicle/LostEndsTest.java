@@ -16,14 +16,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A record that moved the log's ends is damaged: nothing that it dropped comes back, and what it left is there. */
+/**
+ * Damages the record of a truncation, compaction or reset. The removed entries must not reappear, and the remaining
+ * entries must survive.
+ */
 class LostEndsTest {
     @TempDir
     private Path folder;
 
     private Path directory;
 
-    /** Entries 1 to 100, of which those from 51 on are truncated and written anew up to 80. All in one segment. */
+    /** Writes entries 1 to 100, truncates from 51 on, and writes new entries up to 80, all in one segment. */
     @BeforeEach
     void truncate() throws IOException {
         truncateIn("log");
@@ -36,7 +39,7 @@ class LostEndsTest {
             store.truncateSuffix(51);
             store.append(Logs.entries(51, 79, 2));
             store.sync();
-            store.append(Logs.entries(80, 80, 2)); // says that the others were synced
+            store.append(Logs.entries(80, 80, 2)); // This record shows that the earlier entries were synced.
             store.sync();
         }
     }
@@ -61,7 +64,7 @@ class LostEndsTest {
         assertHolds(List.of(), 50, 80);
     }
 
-    /** Old entries would be in their place, and follow those before them. */
+    /** The truncated entries would fill the gap seamlessly, so they must be recognised as obsolete. */
     @Test
     void whatATruncationDroppedDoesNotComeBackWithTheEntriesThatAreLostBehindIt() throws IOException {
         goOn();
@@ -72,7 +75,7 @@ class LostEndsTest {
         assertHolds(List.of(51L, 80L), 50, 80);
     }
 
-    /** Nor where the next one goes less far back. */
+    /** Truncated entries must not reappear even if a later truncation removed fewer entries. */
     @Test
     void ofTwoLostTruncationsTheFurtherOneCounts() throws IOException {
         try (ChronicleLogStore store = Logs.open(directory)) {
@@ -112,14 +115,14 @@ class LostEndsTest {
         truncateIn("again");
         truncation = Logs.find(directory, Kind.BOUNDS, 50);
         damage(truncation);
-        damage(Logs.find(directory, Kind.SEGMENT, 80)); // written when the log was closed
+        damage(Logs.find(directory, Kind.SEGMENT, 80)); // This record was written when the log was closed.
         Files.write(directory.resolve(SyncedMark.FILE), new byte[9]);
         assertThrows(CorruptLogException.class, () -> Logs.open(directory));
         wipe(truncation, Logs.find(directory, Kind.ENTRY, 71));
         assertThrows(CorruptLogException.class, () -> Logs.open(directory));
     }
 
-    /** After a power cut the mark may be an old one: what came behind it is then not known to have been there. */
+    /** After a reboot the sync marker may be outdated, so it can't prove which entry was the last. */
     @Test
     void whereNothingTellsWhatTheLastEntryWasTheLogIsNotOpened() throws IOException {
         String before = System.getProperty("huck.boot.id");
@@ -127,7 +130,7 @@ class LostEndsTest {
             System.setProperty("huck.boot.id", "another");
             damage(Logs.find(directory, Kind.ENTRY, 80));
             try (ChronicleLogStore store = Logs.open(directory)) {
-                assertEquals(new LogPosition(80, 2), store.last(), "as the record says that was written at the end");
+                assertEquals(new LogPosition(80, 2), store.last(), "known from the record written at close");
             }
             damage(Logs.find(directory, Kind.SEGMENT, 80));
             CorruptLogException refused = assertThrows(CorruptLogException.class, () -> Logs.open(directory));
@@ -179,18 +182,18 @@ class LostEndsTest {
         }
     }
 
-    /** The header, so that nothing of the record is known. */
+    /** Damages a record's header, so that the whole record is unreadable. */
     private static void damage(Found record) throws IOException {
         record.flip(Integer.BYTES + 9);
     }
 
-    /** All between two records; without the second one up to the end. */
+    /** Overwrites the file with zeros from one record up to another record, or up to the end if {@code to} is null. */
     private static void wipe(Found from, Found to) throws IOException {
         long end = to == null ? Files.size(from.file()) : to.offset();
         from.write(0, new byte[(int) (end - from.offset())]);
     }
 
-    /** The log begins with entries of term 1, then come those of term 2. */
+    /** Asserts that the log holds entries of term 1 and then of term 2, except for the range of lost entries. */
     private void assertHolds(List<Long> lost, long ofTermOne, long last) throws IOException {
         List<LogEntry> expected = new ArrayList<>(Logs.entries(1, ofTermOne, 1));
         expected.addAll(Logs.entries(ofTermOne + 1, last, 2));

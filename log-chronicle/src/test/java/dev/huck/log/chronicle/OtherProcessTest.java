@@ -16,13 +16,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What one process leaves to the next, and what it holds against others. */
+/** Tests the directory lock against other processes, and opening a log that a killed process has left. */
 @Tag("ci")
 class OtherProcessTest {
     @TempDir
     private Path folder;
 
-    /** A process loses its lock with the first channel on the file that it closes, which a refused open might do. */
+    /**
+     * A process loses its file lock as soon as it closes any channel on the lock file, which a refused second open
+     * might do.
+     */
     @Test
     void aProcessThatWasRefusedASecondLogKeepsTheFirstToItself() throws Exception {
         Path log = folder.resolve("log");
@@ -38,7 +41,7 @@ class OtherProcessTest {
         }
     }
 
-    /** As in a container, where every process is the first one; wants root on Linux. */
+    /** Simulates a container, in which every restarted process has PID 1. Needs root on Linux. */
     @Test
     @Timeout(60)
     void aProcessThatWasKilledIsFollowedByOneWithItsNumber() throws Exception {
@@ -46,20 +49,20 @@ class OtherProcessTest {
         boolean possible = isPossible(namespace);
         if (!possible) {
             System.out.println(
-                    "SKIPPED chronicle with a process number that is used again: can't make a namespace here");
+                    "SKIPPED chronicle with a reused PID: can't make a namespace here");
         }
         assumeTrue(possible, "can't make a namespace");
         for (int start = 1; start <= 3; start++) {
             List<String> command = new ArrayList<>(namespace);
             List<String> flags = Processes.shippedFlags();
-            flags.add("-XX:-UsePerfData"); // its file is named by the number
+            flags.add("-XX:-UsePerfData"); // The JVM's perf data file is named after the PID.
             command.addAll(Processes.onTheModulePath(flags, folder.resolve("log"), "and wait"));
             Process process = new ProcessBuilder(command).start();
             try (BufferedReader out = process.inputReader()) {
                 assertEquals("opened", out.readLine());
                 assertEquals("process 1, last " + start, out.readLine());
-                process.toHandle().destroyForcibly(); // the process's own method would close what is read here
-                assertEquals(null, out.readLine(), "who is dead says nothing, and holds no lock");
+                process.toHandle().destroyForcibly(); // Process.destroyForcibly would close the stream that is read here.
+                assertEquals(null, out.readLine(), "the killed process must have exited");
             } finally {
                 process.destroyForcibly();
             }
@@ -73,7 +76,7 @@ class OtherProcessTest {
             command.add("true");
             return new ProcessBuilder(command).start().waitFor() == 0;
         } catch (IOException e) {
-            return false; // no such command
+            return false; // The command unshare is not installed.
         }
     }
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Command lines of {@link Opening}. */
+/** Builds the command lines that run {@link Opening} in a child JVM. */
 final class Processes {
     private static final int FIRST_THAT_WARNS_OF_UNSAFE = 24;
     private static final List<String> OF_TESTS =
@@ -19,7 +19,7 @@ final class Processes {
 
     private Processes() {}
 
-    /** Flags as the module ships them, and one that older JVMs don't know. */
+    /** Returns the JVM flags that the module ships, plus a flag that only newer JVMs accept. */
     static List<String> shippedFlags() {
         List<String> flags = new ArrayList<>();
         flags.add(
@@ -55,7 +55,7 @@ final class Processes {
         return command;
     }
 
-    /** What this module needs at run time. */
+    /** Returns the path of this module's run-time dependencies, without the test libraries. */
     private static String jars() {
         return Stream.of("jdk.module.path", "java.class.path")
                 .flatMap(property ->

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What dead processes and power cuts leave is opened at once, and nothing of it is lost or comes back. */
+/**
+ * Tests that a log opens without delay after a crash or power failure, with no entry lost and no truncated entry
+ * restored.
+ */
 class RecoveryTest {
     @TempDir
     private Path folder;
@@ -38,7 +41,10 @@ class RecoveryTest {
         }
     }
 
-    /** Killed while Chronicle makes a segment. A queue of Chronicle's waits for the dead to finish it. */
+    /**
+     * Simulates a process killed while Chronicle creates a segment. Chronicle itself would wait for the dead process to
+     * finish the segment.
+     */
     @Test
     @Timeout(60)
     void aHalfMadeSegmentIsRemoved() throws IOException {
@@ -69,7 +75,7 @@ class RecoveryTest {
         }
     }
 
-    /** Killed with Chronicle's lock held, by a process whose number this one has. */
+    /** Simulates a process with the same PID that was killed while it held Chronicle's lock. */
     @Test
     @Timeout(60)
     void whatChronicleLeavesBesideSegmentsIsNeverUsedAgain() throws IOException {
@@ -108,7 +114,9 @@ class RecoveryTest {
         assertTrue(Files.size(Logs.files(directory).get(0)) < end + 200);
     }
 
-    /** A truncation that was written and whose sync failed: the next open says it again, and syncs that. */
+    /**
+     * A truncation was written but its sync failed. After reopening, the store writes the bounds again and syncs them.
+     */
     @Test
     void aTruncationThatAPowerCutTakesIsStillThereOnceTheLogWasOpenedAgain() throws IOException {
         writeAnother();
@@ -134,7 +142,7 @@ class RecoveryTest {
         Path file = reset.file();
         byte[] old = Arrays.copyOf(Files.readAllBytes(file), (int) reset.offset());
         openAndSync();
-        // Nor was it deleted by then.
+        // The power failure also undoes the deletion of the old segment.
         assertFalse(Files.exists(file));
         Files.createDirectories(Segment.queueOf(new Segment(0, file)));
         Files.write(file, old);
@@ -144,7 +152,10 @@ class RecoveryTest {
         }
     }
 
-    /** What a failed sync left in memory only is gone after a power cut. The engine had written it anew by then. */
+    /**
+     * Entries that a failed sync left only in the page cache vanish in a power failure. In this test they were
+     * rewritten before that.
+     */
     @Test
     void entriesThatAPowerCutTakesMayHaveBeenWrittenAnewBefore() throws IOException {
         writeAnother();
@@ -165,7 +176,10 @@ class RecoveryTest {
         }
     }
 
-    /** The same, but nobody wrote them anew: they are missing, and older ones do not take their place. */
+    /**
+     * Unsynced entries vanish in a power failure and were not rewritten. They must be reported as lost, and not be
+     * replaced by older entries.
+     */
     @Test
     void olderEntriesDoNotComeBackInThePlaceOfLostOnes() throws IOException {
         writeAnother();
@@ -192,7 +206,7 @@ class RecoveryTest {
         }
     }
 
-    /** In which one segment holds all that is written before it is closed. */
+    /** Switches to a new log, whose first segment will hold everything that is written before it is closed. */
     private void writeAnother() {
         directory = folder.resolve("another");
     }
@@ -230,7 +244,7 @@ class RecoveryTest {
         }
     }
 
-    /** No older version writes it, and no newer one may be taken for damage: what is not ours is left alone. */
+    /** Files and folders that the store did not create are neither deleted nor treated as damage. */
     @Test
     void filesOfOthersAreLeftAlone() throws IOException {
         Path own = Logs.queue(directory, 0).resolve("notes.txt");

@@ -6,11 +6,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
-/** The contract again, with a new segment every few changes. */
+/** Runs the log store contract with segments so small that a new segment starts every few changes. */
 @Tag("long")
 class SmallSegmentsContractTest extends ChronicleLogStoreContractTest {
     private static final String PROPERTY = "huck.log.chronicle.segment-bytes";
-    private static final String BYTES = "150000"; // an empty one has more than 130,000: Chronicle's index
+    private static final String BYTES = "150000"; // Chronicle's index alone takes over 130,000 bytes.
 
     @BeforeAll
     static void beSmall() {

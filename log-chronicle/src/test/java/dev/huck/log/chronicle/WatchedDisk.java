@@ -6,7 +6,7 @@ import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
-/** The system's disk, whose every step is told to the contract's tests. */
+/** Performs real disk operations and reports each step to the contract's crash and failure tests. */
 record WatchedDisk(DiskSteps steps) implements Disk {
     @Override
     public void wrote() throws IOException {

@@ -18,16 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps damaged files from LMDB, which may crash the process on certain damage. The remaining entries are written to a
- * new file, which replaces the old one once it is complete.
+ * Replaces a damaged data file before LMDB opens it, because LMDB crashes the process on certain damage. The intact
+ * entries are written to a new file, which replaces the damaged file once it is complete.
  */
 final class DamagedFile {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedFile.class);
 
-    /** Where the new file is written. */
+    /** The folder in which the new data file is written. */
     static final String FOLDER = "rescued";
 
-    /** The damaged file after it was replaced; kept until the next time. */
+    /** The name under which the damaged file is kept until the next repair. */
     static final String BAD = LmdbEnvironment.DATA_FILE + ".bad";
 
     private static final long BATCH_BYTES = 16 << 20;
@@ -49,11 +49,12 @@ final class DamagedFile {
     }
 
     /**
-     * Checks a store's file before it is opened, and replaces it if it is damaged.
+     * Checks a store's data file before it is opened, and replaces the file if it is damaged.
      *
-     * @param directory of the store, locked by the caller
-     * @param mapSize initial address space in bytes
-     * @throws CorruptLogException if it is damaged and its latest content is uncertain; nothing has changed
+     * @param directory the store's directory, locked by the caller
+     * @param mapSize the initial size of the memory map in bytes
+     * @throws CorruptLogException if the file is so damaged that its latest content is uncertain; no file is changed
+     *     then
      */
     static void replace(Path directory, Disk disk, long mapSize) throws IOException {
         Path file = directory.resolve(LmdbEnvironment.DATA_FILE);
@@ -75,7 +76,7 @@ final class DamagedFile {
         }
     }
 
-    /** Describes what is wrong with a store's file, which nobody has open. */
+    /** Describes the damage in a store's data file, if there is any. The file must not be open. */
     static Optional<String> find(Path directory) throws IOException {
         Path file = directory.resolve(LmdbEnvironment.DATA_FILE);
         return Files.exists(file) && Files.size(file) > 0
@@ -96,7 +97,7 @@ final class DamagedFile {
         return directory.resolve(FOLDER).resolve(LmdbEnvironment.DATA_FILE);
     }
 
-    /** Returns the number of entries in the new file. */
+    /** Copies the intact entries to a new data file, installs that file, and returns the number of entries. */
     private static long rescue(Path directory, Disk disk, long lastCommit, long mapSize, String what)
             throws IOException {
         Path file = directory.resolve(LmdbEnvironment.DATA_FILE);
@@ -108,7 +109,7 @@ final class DamagedFile {
                 throw new CorruptLogException(what, 0);
             }
             Workshop.open(folder);
-            disk.syncDirectory(directory); // the folder's name, before those in it
+            disk.syncDirectory(directory); // The folder must be durable before the files in it.
             entries = write(folder, disk, mapSize, left, log);
         } catch (DamagedPageException e) {
             throw new CorruptLogException(what, 0);
@@ -122,15 +123,15 @@ final class DamagedFile {
                             + " (" + (Files.size(file) >> 10) + " KiB): " + e.getMessage(),
                     e);
         }
-        disk.syncDirectory(folder); // one of the two must exist at any moment
+        disk.syncDirectory(folder); // Either the old or the new file must exist at any moment.
         move(disk, file, directory, BAD);
         takeItsPlace(directory, disk);
         return entries;
     }
 
     /**
-     * Creates the new file and returns the number of its entries. If this fails, the file is deleted, because it may
-     * fill the disk.
+     * Writes the new data file and returns the number of its entries. After a failure the file is deleted, because it
+     * may fill the disk.
      */
     private static long write(Path folder, Disk disk, long mapSize, Rescue left, StoredLog log) throws IOException {
         boolean whole = false;
@@ -148,7 +149,10 @@ final class DamagedFile {
         }
     }
 
-    /** The last steps, which a crash may have left undone: the old file is gone, so the new one is complete. */
+    /**
+     * Moves the new data file into place. This also finishes a repair that a crash interrupted: once the old file is
+     * gone, the new file is known to be complete.
+     */
     private static void takeItsPlace(Path directory, Disk disk) throws IOException {
         try (LastCommit number = LastCommit.open(directory, disk)) {
             number.replaced(LastCommit.read(directory.resolve(FOLDER)));
@@ -162,7 +166,7 @@ final class DamagedFile {
         disk.syncDirectory(directory);
     }
 
-    /** The bounds of the log after the last transaction; null if they are lost. */
+    /** Returns the log's bounds after the last transaction, or null if both copies of the bounds are lost. */
     private static @Nullable StoredLog findEnds(Path file, Rescue left) throws IOException {
         EndsCodec codec = new EndsCodec(file);
         List<StoredLog> found = new ArrayList<>();
@@ -171,7 +175,7 @@ final class DamagedFile {
                 try {
                     found.add(codec.decode(ByteBuffer.wrap(value), left.transaction()));
                 } catch (CorruptLogException e) {
-                    // The other one may be intact.
+                    // The second copy of the bounds may be intact.
                 }
             }
         });
@@ -188,7 +192,10 @@ final class DamagedFile {
         }
     }
 
-    /** Neither dropped nor with a damaged key, which would replace another entry. */
+    /**
+     * Whether a salvaged record is a current entry: not truncated or compacted, and without a damaged key that would
+     * overwrite another entry.
+     */
     private boolean isOfTheLog(long index, byte[] value) {
         try {
             long term = entryCodec.term(index, ByteBuffer.wrap(value));

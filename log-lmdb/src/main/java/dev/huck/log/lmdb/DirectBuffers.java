@@ -16,7 +16,7 @@ import org.lmdbjava.BufferProxy;
 final class DirectBuffers extends BufferProxy<ByteBuffer> {
     static final DirectBuffers INSTANCE = new DirectBuffers();
 
-    // lmdbjava allocates buffers only to replace them with what out() returns.
+    // lmdbjava allocates buffers only to replace them with the result of out(), so one empty buffer is enough.
     private static final ByteBuffer EMPTY = ByteBuffer.allocateDirect(0);
     private static final MemoryIO MEMORY = MemoryIO.getInstance();
 
@@ -29,7 +29,7 @@ final class DirectBuffers extends BufferProxy<ByteBuffer> {
 
     @Override
     protected void deallocate(ByteBuffer buffer) {
-        // The garbage collector frees them.
+        // The garbage collector frees the buffers.
     }
 
     @Override

@@ -5,17 +5,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 
-/** Disk operations, so that a test can make them fail or look at the files. */
+/** The disk operations of the LMDB store. Tests override them to inject failures or to inspect the files. */
 interface Disk {
-    /** The operating system's. */
+    /** The implementation that uses the real file system. */
     Disk REAL = new Disk() {};
 
-    /** A file must have at least this many free bytes before a shorter one is written. */
+    /** The minimum number of unused bytes in the data file for which the file is rewritten to shrink it. */
     default long worthwhileBytes() {
         return 1 << 20;
     }
 
-    /** Called when LMDB has opened its file, and initialised it if it was new. */
+    /** Called after LMDB has opened its data file, and has initialised the file if it was new. */
     default void opened(Path file) throws IOException {}
 
     /** Runs an action that ends in a commit to LMDB's file. */
@@ -23,17 +23,17 @@ interface Disk {
         return work.get();
     }
 
-    /** How to sync a file. */
+    /** An action that syncs a file. */
     interface Sync {
         void run() throws IOException;
     }
 
-    /** Syncs a file. */
+    /** Syncs a file by running the given action. */
     default void sync(Path file, Sync sync) throws IOException {
         sync.run();
     }
 
-    /** Makes the names in a directory survive a power failure. */
+    /** Syncs a directory, so that its file names survive a power failure. */
     default void syncDirectory(Path directory) throws IOException {
         LogDirectory.sync(directory);
     }

@@ -13,15 +13,15 @@ import org.lmdbjava.Dbi;
 import org.lmdbjava.Txn;
 
 /**
- * The record of the log's bounds, kept separately from the entries. The meta database contains nothing else, and has it
- * twice, so that no single bit can cost the log. Its format version is the store's. Value: format version (1 byte),
- * CRC32C of the rest (4), transaction id (8), index and term of the base (16), of the last entry (16), and of the first
- * entry of each term (16 each).
+ * Reads and writes the record of the log's bounds, which is kept separately from the entries. The meta database
+ * contains only this record, in two copies, so that a single flipped bit can't lose the log. The record's format
+ * version is the version of the whole store. Value: format version (1 byte), CRC32C of the rest (4), transaction id
+ * (8), index and term of the base (16), of the last entry (16), and of the first entry of each term (16 each).
  *
- * <p>Every transaction writes it. A record from an earlier transaction therefore means that a later write never reached
- * the disk.
+ * <p>Every transaction writes the bounds record. A record from an earlier transaction therefore means that a later
+ * write never reached the disk.
  *
- * <p>Not thread-safe: the writer and each read have their own.
+ * <p>Not thread-safe: the writer and each reader have their own codec.
  */
 final class EndsCodec {
     private static final int HEADER_BYTES = 1 + Integer.BYTES;
@@ -31,7 +31,7 @@ final class EndsCodec {
     private static final int TERMS = LAST + POSITION_BYTES;
     private static final byte FORMAT = 3;
 
-    // The first is that of format 1 too, so that logs in that format are recognised.
+    // Format 1 also used the first key, so a log in that format is recognised and refused.
     private static final List<String> KEYS = List.of("base", "copy");
 
     private final Path file;
@@ -39,9 +39,9 @@ final class EndsCodec {
     private final ByteBuffer record = ByteBuffer.allocateDirect(TERMS + Terms.MOST * POSITION_BYTES);
 
     /**
-     * Creates a codec.
+     * Creates a codec for the bounds record of one data file.
      *
-     * @param file to name in errors
+     * @param file the data file, for error messages
      */
     EndsCodec(Path file) {
         this.file = file;
@@ -52,12 +52,12 @@ final class EndsCodec {
         return ByteBuffer.allocateDirect(bytes.length).put(bytes).flip();
     }
 
-    /** Whether a key is that of one of the two records. */
+    /** Whether a key belongs to one of the two copies of the bounds record. */
     static boolean isKey(byte[] key) {
         return KEYS.contains(new String(key, StandardCharsets.US_ASCII));
     }
 
-    /** Writes both records. */
+    /** Writes both copies of the bounds record. */
     void put(Dbi<ByteBuffer> meta, Txn<ByteBuffer> transaction, StoredLog log) {
         record.clear().put(FORMAT).putInt(0).putLong(transaction.getId());
         put(log.base());
@@ -73,12 +73,12 @@ final class EndsCodec {
         record.putLong(position.index()).putLong(position.term());
     }
 
-    /** Whether no record was ever written. */
+    /** Whether neither copy of the bounds record exists. */
     boolean isNew(Dbi<ByteBuffer> meta, Txn<ByteBuffer> transaction) {
         return keys.stream().allMatch(key -> meta.get(transaction, key.rewind()) == null);
     }
 
-    /** Reads the first intact record, in a read-only transaction. */
+    /** Reads the first intact copy of the bounds record, in a read-only transaction. */
     StoredLog get(Dbi<ByteBuffer> meta, Txn<ByteBuffer> transaction) throws IOException {
         IOException problem = new CorruptLogException(file + ": the record of the log's bounds is missing", 0);
         for (ByteBuffer key : keys) {
@@ -95,10 +95,10 @@ final class EndsCodec {
     }
 
     /**
-     * Reads a record.
+     * Decodes a bounds record.
      *
-     * @param transaction id of the last one
-     * @throws CorruptLogException if it is damaged, or from an earlier transaction
+     * @param transaction the id of the last committed transaction
+     * @throws CorruptLogException if the record is damaged or comes from an earlier transaction
      */
     StoredLog decode(ByteBuffer value, long transaction) throws IOException {
         if (value.remaining() <= HEADER_BYTES || value.getInt(1) != checksum(value)) {

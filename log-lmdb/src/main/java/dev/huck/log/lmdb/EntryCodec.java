@@ -7,11 +7,11 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * An entry's record. Key: the index, 8 bytes, big-endian, so that LMDB's byte order is the order of the indexes. Value:
- * format version (1 byte), CRC32C of index, term and the payload's checksum (4), term (8), CRC32C of the payload (4),
- * payload. The term therefore survives a damaged payload.
+ * Encodes and decodes a log entry as an LMDB record. Key: the index, 8 bytes, big-endian, so that LMDB's byte order is
+ * the order of the indexes. Value: format version (1 byte), CRC32C of index, term and the payload's checksum (4), term
+ * (8), CRC32C of the payload (4), payload. The term therefore survives a damaged payload.
  *
- * <p>Not thread-safe: the writer and each read have their own.
+ * <p>Not thread-safe: the writer and each reader have their own codec.
  */
 final class EntryCodec {
     private static final int HEADER_BYTES = 1 + Integer.BYTES + Long.BYTES + Integer.BYTES;
@@ -23,20 +23,20 @@ final class EntryCodec {
     private final CRC32C crc = new CRC32C();
 
     /**
-     * Creates a codec.
+     * Creates a codec for the entries of one data file.
      *
-     * @param file to name in errors
+     * @param file the data file, for error messages
      */
     EntryCodec(Path file) {
         this.file = file;
     }
 
-    /** An index as a key; valid until the next call. */
+    /** Encodes a log index as an LMDB key. The buffer is valid until the next call. */
     ByteBuffer key(long index) {
         return key.putLong(0, index).clear();
     }
 
-    /** The index in a key; -1 if it is not a valid key. */
+    /** Decodes the log index in an LMDB key, or returns -1 if the key has the wrong length. */
     long index(ByteBuffer storedKey) {
         return storedKey.remaining() == Long.BYTES ? storedKey.getLong(storedKey.position()) : -1;
     }
@@ -54,7 +54,7 @@ final class EntryCodec {
         value.put(entry.payload());
     }
 
-    /** The entry with this index, copied from its value. */
+    /** Decodes an entry, copying its payload out of LMDB's memory. */
     LogEntry decode(long index, ByteBuffer value) throws CorruptLogException {
         long term = term(index, value);
         int recorded = value.getInt(value.position() + HEADER_BYTES - Integer.BYTES);
@@ -67,7 +67,7 @@ final class EntryCodec {
         return new LogEntry(index, term, payload);
     }
 
-    /** The term of the entry with this index, whose payload may be damaged. */
+    /** Decodes only the term of an entry, which works even if the payload is damaged. */
     long term(long index, ByteBuffer value) throws CorruptLogException {
         if (value.remaining() < HEADER_BYTES) {
             throw damaged(index, "the record has only " + value.remaining() + " bytes");
@@ -76,7 +76,8 @@ final class EntryCodec {
         long term = value.getLong(start + 5);
         int recorded = value.getInt(start + 1);
         int computed = checksum(index, term, value.getInt(start + 13));
-        // Not a later version: that would have changed the store's format, which is checked first.
+        // Another format byte means damage: a later version would have changed the store's format, which is checked
+        // first.
         if (value.get(start) != FORMAT || recorded != computed) {
             throw damaged(index, "the record's header is damaged");
         }

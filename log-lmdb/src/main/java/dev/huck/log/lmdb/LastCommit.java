@@ -8,16 +8,17 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * Records in its own file which transaction is certainly on disk. LMDB takes an empty file for a new log, and falls
- * back to the previous transaction if the meta page of the last one is damaged or was never written.
+ * A small file that records the id of a transaction that is certainly on disk. It reveals losses that LMDB hides: LMDB
+ * treats an empty data file as new, and falls back to the previous transaction if the latest meta page is damaged or
+ * was never written.
  *
- * <p>The file is written after each commit but not synced. A power failure may leave an earlier id, with which less is
- * detected, but never a later one.
+ * <p>The file is written after each commit but not synced. A power failure may leave an earlier id, which detects fewer
+ * losses, but never a later id.
  *
  * <p>Content: format version (1 byte), CRC32C of the id (4), transaction id (8).
  */
 final class LastCommit implements Closeable {
-    /** The file's name. */
+    /** The name of the file in the log's directory. */
     static final String FILE = "last-commit";
 
     private static final byte FORMAT = 1;
@@ -36,12 +37,17 @@ final class LastCommit implements Closeable {
         this.transaction = transaction;
     }
 
-    /** Creates the file if needed. Its existence marks a directory as a log, so it is created first. */
+    /**
+     * Creates the file if it is missing. Its existence identifies a directory as a log, so it is created before any
+     * other file.
+     */
     static void create(Path directory) throws IOException {
         open(directory, Disk.REAL).close();
     }
 
-    /** The transaction id; 0 if there was none or the file is damaged, in which case nothing is detected. */
+    /**
+     * Returns the recorded transaction id, or 0 if there is none or the file is damaged. With 0, no loss is detected.
+     */
     static long read(Path directory) throws IOException {
         try (LastCommit last = open(directory, Disk.REAL)) {
             return last.transaction;
@@ -65,8 +71,9 @@ final class LastCommit implements Closeable {
     }
 
     /**
-     * LMDB's file exists. Its name must be on disk before a transaction id is, as the id would otherwise say that the
-     * file is missing. Call this before the first change, because a failure after a commit comes too late.
+     * Makes the name of LMDB's data file durable before the first transaction id is recorded; otherwise the id could
+     * claim after a crash that the data file was lost. Call this before the first change, because a failure after a
+     * commit would come too late.
      */
     void begin() throws IOException {
         if (transaction == 0) {
@@ -74,7 +81,7 @@ final class LastCommit implements Closeable {
         }
     }
 
-    /** Records a transaction that is on disk. */
+    /** Records the id of a transaction that is on disk, unless a later id is already recorded. */
     void reached(long newTransaction) throws IOException {
         if (newTransaction > transaction) {
             write(newTransaction);
@@ -82,8 +89,8 @@ final class LastCommit implements Closeable {
     }
 
     /**
-     * A new file with new transaction ids is about to replace LMDB's. This is synced first, because with the old id the
-     * new file would seem to have lost something.
+     * Records and syncs the transaction id of a new data file, before that file replaces the old data file. With the
+     * old id, the new file would seem to have lost transactions.
      */
     void replaced(long newTransaction) throws IOException {
         write(newTransaction);

@@ -18,11 +18,11 @@ import org.lmdbjava.LmdbException;
 import org.lmdbjava.Txn;
 
 /**
- * The LMDB environment with its two databases. Transactions grow a full map, and are refused once the environment is
- * closed. One thread writes at a time, and any number read.
+ * The LMDB environment with its two databases. A write transaction grows the memory map when the map is full.
+ * Transactions are refused once the environment is closed. One thread writes at a time, and any number of threads read.
  */
 final class LmdbEnvironment implements Closeable {
-    /** LMDB's file. */
+    /** The name of LMDB's data file. */
     static final String DATA_FILE = "data.mdb";
 
     /** LMDB's lock file, which lists readers and the writer. */
@@ -45,18 +45,18 @@ final class LmdbEnvironment implements Closeable {
     private final LastCommit lastCommit;
     private final Durability durability;
 
-    // Shared: a transaction is open. Exclusive: the map is moved or removed, which must not happen while a transaction
-    // is open. LMDB does not check for readers, which would then read foreign memory.
+    // Each open transaction holds the read lock. Resizing or closing the memory map takes the write lock, because LMDB
+    // does not wait for readers, which would then read unmapped memory.
     private final ReentrantReadWriteLock transactions = new ReentrantReadWriteLock();
     private Opened opened;
     private long mapSize;
     private boolean closed;
 
-    // The last transaction that existed when the log was opened. After a failed sync, the operating system may show one
-    // that is not on disk.
+    // The id of the last transaction when the log was opened. It is not recorded as durable, because after a failed
+    // sync the operating system may show a transaction that is not on disk.
     private long found;
 
-    /** What LMDB has open. */
+    /** The handles of the open LMDB environment and its two databases. */
     private record Opened(Env<ByteBuffer> env, Dbi<ByteBuffer> entries, Dbi<ByteBuffer> meta) {
         static Opened of(Env<ByteBuffer> env, Disk disk, Path file) throws IOException {
             try {
@@ -72,7 +72,7 @@ final class LmdbEnvironment implements Closeable {
         }
     }
 
-    /** The body of a transaction. A write is repeated from the start if the map was full. */
+    /** The body of a transaction. The body of a write transaction is run again if the memory map was full. */
     interface Work<T> {
         T in(Txn<ByteBuffer> transaction) throws IOException;
     }
@@ -92,10 +92,10 @@ final class LmdbEnvironment implements Closeable {
     /**
      * Opens or creates the environment.
      *
-     * @param directory exists, is locked by the caller, and was {@linkplain DamagedFile checked}
-     * @param durability at {@code HIGH} a commit is synced. Below, LMDB omits the second of a commit's two syncs: a
-     *     power failure may then undo the last commit, but never damages existing data, as omitting both could
-     * @param mapSize initial address space in bytes
+     * @param directory an existing directory that the caller has locked and {@linkplain DamagedFile checked for damage}
+     * @param durability at {@code HIGH} each commit is fully synced. At lower levels LMDB omits the second of a
+     *     commit's two syncs: a power failure may then undo the last commit, but never damages existing data
+     * @param mapSize the initial size of the memory map in bytes
      */
     static LmdbEnvironment open(Path directory, Disk disk, Durability durability, long mapSize) throws IOException {
         Path file = directory.resolve(DATA_FILE);
@@ -114,8 +114,8 @@ final class LmdbEnvironment implements Closeable {
     }
 
     /**
-     * Creates LMDB's file in a separate folder and moves it when it is complete. LMDB misinterprets a file that a crash
-     * has left incomplete.
+     * Creates LMDB's data file in a staging folder and moves the complete file into place. LMDB misinterprets a file
+     * that a crash has left incomplete.
      */
     private static void make(Path directory, Disk disk, Path file, long mapSize) throws IOException {
         Path folder = directory.resolve(NEW);
@@ -148,13 +148,14 @@ final class LmdbEnvironment implements Closeable {
     }
 
     /**
-     * LMDB only sets the length of its lock file and writes to it through a memory map. If the disk is full, the
-     * operating system kills the process for that. Allocating the space first turns this into an ordinary error.
+     * Allocates LMDB's lock file by writing zeros. LMDB only sets the file's length and writes through a memory map,
+     * for which the operating system kills the process if the disk is full. Allocating the space first turns this into
+     * an ordinary error.
      */
     private static void fillLockFile(Path directory) throws IOException {
         Path file = directory.resolve(LOCK_FILE);
         try {
-            // Nobody else has it open, because the directory is locked.
+            // No other process has the lock file open, because the directory is locked.
             Files.write(file, new byte[LOCK_BYTES], StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         } catch (IOException e) {
             throw new IOException("disk full or failing: " + file + " can't be written: " + e.getMessage(), e);
@@ -175,22 +176,28 @@ final class LmdbEnvironment implements Closeable {
         return disk;
     }
 
-    /** LMDB's file, for messages. */
+    /** Returns the path of LMDB's data file. */
     Path file() {
         return file;
     }
 
-    /** Entries by index, see {@link EntryCodec}. Call this within a transaction, like {@link #meta}. */
+    /**
+     * Returns the database of entries by index, see {@link EntryCodec}. Call this and {@link #meta} only within a
+     * transaction.
+     */
     Dbi<ByteBuffer> entries() {
         return opened.entries;
     }
 
-    /** The bounds of the log, see {@link EndsCodec}. */
+    /** Returns the database with the log's bounds, see {@link EndsCodec}. */
     Dbi<ByteBuffer> meta() {
         return opened.meta;
     }
 
-    /** Reads a consistent state of both databases. Nothing of LMDB's may leave the transaction. */
+    /**
+     * Runs a read-only transaction, which sees a consistent state of both databases. No LMDB buffer may escape from the
+     * transaction.
+     */
     <T> T read(Work<T> work) throws IOException {
         transactions.readLock().lock();
         try {
@@ -206,8 +213,9 @@ final class LmdbEnvironment implements Closeable {
     }
 
     /**
-     * LMDB looks up the last transaction's id first, and its state in one of two places after that. If two more are committed
-     * in between, the state is that of the second, and would be taken for damage.
+     * Begins a read transaction, and retries if it raced with two commits. LMDB first looks up the last transaction id
+     * and then reads one of two meta pages. After two commits in between, that page belongs to a later transaction,
+     * which would be mistaken for damage.
      */
     private Txn<ByteBuffer> beginRead() {
         while (true) {
@@ -219,7 +227,7 @@ final class LmdbEnvironment implements Closeable {
         }
     }
 
-    /** Changes both databases atomically. */
+    /** Runs a write transaction, which changes both databases atomically. */
     <T> T write(Work<T> work) throws IOException {
         while (true) {
             try {
@@ -242,7 +250,7 @@ final class LmdbEnvironment implements Closeable {
                     transaction.commit();
                     return result;
                 });
-                // Each commit syncs the data written before it, but its own meta page only at HIGH.
+                // Each commit syncs all earlier data, but syncs its own meta page only at durability HIGH.
                 reached(lastTransaction() - (durability == Durability.HIGH ? 0 : 1));
                 return result;
             }
@@ -257,7 +265,10 @@ final class LmdbEnvironment implements Closeable {
         }
     }
 
-    /** Id of the last committed transaction; each one records its id, see {@link EndsCodec}. */
+    /**
+     * Returns the id of the last committed transaction. Each transaction also stores its id in the bounds record, see
+     * {@link EndsCodec}.
+     */
     long lastTransaction() {
         return opened.env.info().lastTransactionId;
     }
@@ -289,16 +300,17 @@ final class LmdbEnvironment implements Closeable {
         }
     }
 
-    /** Makes the names of the log's files survive a power failure. */
+    /** Syncs the log's directory, so that its file names survive a power failure. */
     void syncDirectory() throws IOException {
         disk.syncDirectory(directory);
     }
 
     /**
-     * Replaces LMDB's file between two transactions. Durable on return. After a failure, one of the two files is there.
+     * Replaces LMDB's data file between two transactions. The replacement is durable on return. After a failure, either
+     * the old or the new file is in place.
      *
-     * @param newer holds the same log, synced, and is closed
-     * @param transaction id of the last one in it
+     * @param newer a synced and closed data file that holds the same log
+     * @param transaction the id of the last transaction in the new file
      */
     void replaceFile(Path newer, long transaction) throws IOException {
         transactions.writeLock().lock();
@@ -307,7 +319,8 @@ final class LmdbEnvironment implements Closeable {
             closed = true;
             opened.env.close();
             try {
-                // After a crash either file may be there, and each has its own transaction ids.
+                // After a crash either data file may be in place, and their transaction ids differ, so no id is
+                // recorded meanwhile.
                 lastCommit.replaced(0);
                 Files.move(newer, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
                 disk.syncDirectory(directory);
@@ -322,8 +335,8 @@ final class LmdbEnvironment implements Closeable {
     }
 
     /**
-     * Reopens whichever of the two files is there. Reads continue after any failure, including this one, so the caller
-     * still gets the failure.
+     * Reopens whichever data file is in place. Reads must keep working after any failure, so a failed attempt is
+     * retried once, and the failure is still thrown.
      */
     private void reopen() throws IOException {
         try {
@@ -336,7 +349,7 @@ final class LmdbEnvironment implements Closeable {
         }
     }
 
-    /** Size of the file including free pages; 0 if it can't be determined. */
+    /** Returns the size of the data file including free pages, or 0 if the size can't be determined. */
     long sizeInBytes() {
         try {
             return Files.size(file);
@@ -345,7 +358,7 @@ final class LmdbEnvironment implements Closeable {
         }
     }
 
-    /** Waits for open transactions. Idempotent. */
+    /** Waits for open transactions and closes the environment. Idempotent. */
     @Override
     public void close() throws IOException {
         transactions.writeLock().lock();

@@ -9,21 +9,21 @@ import org.lmdbjava.Env;
 import org.lmdbjava.LmdbException;
 import org.lmdbjava.LmdbNativeException;
 
-/** Converts LMDB's exceptions to those that {@link dev.huck.raft.api.spi.LogStore} specifies. */
+/** Converts LMDB's exceptions to the exceptions that {@link dev.huck.raft.api.spi.LogStore} specifies. */
 final class LmdbFailure {
-    // The same on every system that has a native library.
+    // These errno values are the same on every system for which LMDB's native library is shipped.
     private static final int EIO = 5;
     private static final int ENOSPC = 28;
-    /** In bytes: less than any transaction with many pages needs. */
+    /** With fewer free bytes than this, the disk counts as full. */
     private static final long LITTLE = 1 << 20;
 
     private LmdbFailure() {}
 
     /**
-     * Converts an exception.
+     * Converts an LMDB exception to a corruption, full-disk or general I/O error.
      *
-     * @param file the environment's
-     * @param doing what was attempted, such as "writing"
+     * @param file the data file, for the error message
+     * @param doing the action that failed, such as "writing"
      */
     static IOException of(Path file, String doing, LmdbException e) {
         if (e instanceof Env.FileInvalidException
@@ -40,7 +40,10 @@ final class LmdbFailure {
         return new IOException(doing + " " + file + " failed: " + e.getMessage(), e);
     }
 
-    /** LMDB reports a write cut short by a full disk as an input/output error; the free space tells them apart. */
+    /**
+     * LMDB reports a write that a full disk cut short as a general I/O error, so the free space is checked to tell the
+     * two cases apart.
+     */
     private static boolean isCutShort(Path file, LmdbNativeException e) {
         try {
             return e.getResultCode() == EIO && Files.getFileStore(file).getUsableSpace() < LITTLE;

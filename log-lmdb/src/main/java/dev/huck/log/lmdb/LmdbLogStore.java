@@ -18,11 +18,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A log in an LMDB environment. Every change is one transaction, so a crash leaves the log before or after it. At
- * {@code HIGH} the transaction is synced when the change returns; below, {@link #sync} does it.
+ * A log store on LMDB. Every change is one transaction, so a crash leaves the log as it was either before or after the
+ * change. At durability {@code HIGH} the transaction is synced when the change returns; at lower levels {@link #sync}
+ * syncs it.
  *
- * <p>Compaction moves the base at once. Later changes delete the old records, some with each, so that none takes long;
- * until then nobody sees them.
+ * <p>Compaction moves the log's base at once, which hides the compacted records. Each later append deletes some of
+ * those records, so that no single change takes long.
  */
 final class LmdbLogStore extends AbstractLogStore {
     private static final Logger LOG = LoggerFactory.getLogger(LmdbLogStore.class);
@@ -30,7 +31,8 @@ final class LmdbLogStore extends AbstractLogStore {
     // A transaction's changed pages are kept in memory until it commits.
     private static final long MAX_TRANSACTION_BYTES = 64 << 20;
 
-    // Each change deletes at least this many old records, or twice as many as it adds, so that deletion catches up.
+    // Each append deletes this many compacted records, or twice as many as it adds if that is more, so that deletion
+    // catches up.
     private static final int MIN_DELETED = 512;
     private static final int MAX_DELETED = 5_000;
 
@@ -44,7 +46,7 @@ final class LmdbLogStore extends AbstractLogStore {
     private @Nullable SmallerFile smaller;
     private boolean endChecked;
 
-    // Both bounds in one object, so that nobody sees one from before a change and the other from after it.
+    // Both bounds are in one object, so that a reader never sees an old base together with a new last entry.
     private volatile StoredLog stored;
 
     private LmdbLogStore(
@@ -60,7 +62,7 @@ final class LmdbLogStore extends AbstractLogStore {
     /**
      * Opens or creates a log.
      *
-     * @param mapSize initial address space in bytes
+     * @param mapSize the initial size of the memory map in bytes
      */
     static LogStore open(Path directory, Disk disk, Durability durability, long mapSize) throws IOException {
         Path real = LogDirectory.make(directory);
@@ -123,7 +125,9 @@ final class LmdbLogStore extends AbstractLogStore {
         endChecked = true;
     }
 
-    /** A record with a damaged key may come after the last entry, and LMDB would refuse to append before it. */
+    /**
+     * Deletes records whose damaged key sorts after the last entry, because LMDB would refuse to append before them.
+     */
     private void checkEnd(Txn<ByteBuffer> transaction) {
         if (!endChecked) {
             try (Records records = records(transaction)) {
@@ -174,9 +178,9 @@ final class LmdbLogStore extends AbstractLogStore {
 
     @Override
     protected void doSync() throws IOException {
-        // At HIGH every completed change was synced by its commit, and a failed one has failed the store. But what
-        // was found when the log was opened may not be synced, no matter which process wrote it and at which level.
-        // Opening does not sync it: a failed opening is retried, and the next one would be told that all is well.
+        // At HIGH every commit is already synced. But the data that existed when the log was opened may be unsynced,
+        // whichever process wrote it. Opening does not sync that data: a failed open would be retried, and the
+        // operating system could then falsely report a successful sync.
         if (!foundSynced || durability != Durability.HIGH) {
             syncEnvironment();
         }
@@ -184,8 +188,8 @@ final class LmdbLogStore extends AbstractLogStore {
 
     private void syncEnvironment() throws IOException {
         if (!foundSynced) {
-            // After a failed sync the operating system may show one of LMDB's two meta pages differently from what is
-            // on disk, and never write it. Two transactions rewrite both.
+            // After a failed sync the operating system may cache a version of one of LMDB's two meta pages that it
+            // never writes to disk. Two transactions rewrite both meta pages.
             for (int i = 0; i < 2; i++) {
                 change(transaction -> put(transaction, stored));
             }
@@ -207,13 +211,15 @@ final class LmdbLogStore extends AbstractLogStore {
         return new LogReader(environment, truncations).read(from, sink);
     }
 
-    /** {@inheritDoc} This includes free pages of LMDB's file, which it reuses. */
+    /** {@inheritDoc} The size includes the free pages of the data file, which LMDB reuses. */
     @Override
     public long sizeInBytes() {
         return environment.sizeInBytes();
     }
 
-    /** Deletes all records that were compacted away. Then, if most of the file is free, writes a shorter one. */
+    /**
+     * Deletes all compacted records. Then, if most of the data file is free space, copies the log to a smaller file.
+     */
     @Override
     protected boolean doShrink() throws IOException {
         if (stored.pending()) {
@@ -273,8 +279,8 @@ final class LmdbLogStore extends AbstractLogStore {
     }
 
     /**
-     * The position of an entry in the log, or of the base. This is looked up before a change begins: an unreadable one
-     * is damage, and does not fail the store.
+     * Returns the index and term of an entry, or of the base. The lookup happens before a change begins, so that an
+     * unreadable entry is reported as damage and does not fail the store.
      */
     private LogPosition position(long index) throws IOException {
         if (index == base().index()) {
@@ -296,7 +302,7 @@ final class LmdbLogStore extends AbstractLogStore {
         return log;
     }
 
-    /** Deletes some of the records below the base; returns whether there are more. */
+    /** Deletes some of the compacted records, and returns whether more remain. */
     private boolean deletePending(Txn<ByteBuffer> transaction, int most) {
         if (!stored.pending()) {
             return false;
@@ -306,7 +312,10 @@ final class LmdbLogStore extends AbstractLogStore {
         }
     }
 
-    /** A change that drops entries which a read may have delivered. */
+    /**
+     * Runs a change that removes entries, and notifies concurrent readers that may already have delivered those
+     * entries.
+     */
     private void truncate(long from, LmdbEnvironment.Work<StoredLog> work) throws IOException {
         Truncations.Mark mark = truncations.begin(from);
         try {

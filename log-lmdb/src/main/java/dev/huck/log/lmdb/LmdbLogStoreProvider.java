@@ -8,9 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Opens logs on LMDB, the default store. */
+/** Opens logs that are stored in LMDB. */
 public final class LmdbLogStoreProvider implements LogStoreProvider {
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by {@link java.util.ServiceLoader}. */
     public LmdbLogStoreProvider() {}
 
     @Override
@@ -25,7 +25,7 @@ public final class LmdbLogStoreProvider implements LogStoreProvider {
 
     @Override
     public boolean existsIn(Path directory) {
-        // One of them is enough: a log whose data is gone must be reported, not created again.
+        // Either file counts as a log: a missing data file must be reported as damage, not replaced by an empty log.
         return Files.exists(directory.resolve(LmdbEnvironment.DATA_FILE))
                 || Files.exists(directory.resolve(LastCommit.FILE));
     }

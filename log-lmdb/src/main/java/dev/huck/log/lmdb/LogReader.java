@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.lmdbjava.Txn;
 
 /**
- * A single read. It copies entries in batches and delivers them after the batch's transaction has ended. A transaction
- * left open while other code runs would keep LMDB from reusing pages, and the file would grow.
+ * Performs one read of the log. It copies entries in batches and delivers each batch after its transaction has ended. A
+ * transaction left open while the caller's code runs would keep LMDB from reusing pages, and the file would grow.
  *
  * <p>The first batch is one entry, because many reads need no more.
  */
@@ -34,8 +34,8 @@ final class LogReader {
     }
 
     /**
-     * As {@link dev.huck.raft.api.spi.LogStore#read}. Ends early if entries that it has delivered are dropped
-     * meanwhile.
+     * Implements {@link dev.huck.raft.api.spi.LogStore#read}. The read ends early if entries that it has delivered are
+     * truncated meanwhile.
      */
     long read(long from, Predicate<LogEntry> sink) throws IOException {
         long next = from;
@@ -54,7 +54,7 @@ final class LogReader {
         return next - from;
     }
 
-    /** Fills the batch; returns whether there may be more. */
+    /** Copies the next batch of entries, and returns whether more entries may follow. */
     private boolean copyBatch(long from, long next, int most) throws IOException {
         batch.clear();
         return environment.read(transaction -> {
@@ -67,7 +67,10 @@ final class LogReader {
         });
     }
 
-    /** Copies entries up to the first damaged or missing one, which is reported when it is its turn. */
+    /**
+     * Copies entries up to the first damaged or missing entry. The damage is reported only after all earlier entries
+     * have been delivered.
+     */
     private boolean copyEntries(Txn<ByteBuffer> transaction, StoredLog log, long first, int most) throws IOException {
         long last = log.last().index();
         long wanted = first;

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.Arrays;
 
 /**
- * A directory's name in the form that LMDB needs. Names are passed to native code in the JVM's default charset, which
- * {@code -Dfile.encoding} sets, while the file system may use another. This returns the letters that result in the
- * right bytes.
+ * A directory path in the form that LMDB needs. Paths are passed to native code in the JVM's default charset, which
+ * {@code -Dfile.encoding} sets, while the file system may use another charset. This class returns the characters that
+ * encode to the right bytes.
  */
 final class NativePath extends File {
     private static final long serialVersionUID = 1;
@@ -24,11 +24,11 @@ final class NativePath extends File {
     }
 
     /**
-     * Converts a directory's name.
+     * Converts a directory path for LMDB.
      *
-     * @param directory absolute
-     * @param charset in which native code receives names
-     * @throws IOException if that charset lacks some of the letters
+     * @param directory an absolute path
+     * @param charset the charset in which native code receives paths
+     * @throws IOException if that charset can't represent the path
      */
     static File of(Path directory, Charset charset) throws IOException {
         if (!"file".equals(directory.toUri().getScheme()) || File.separatorChar != '/') {
@@ -43,7 +43,10 @@ final class NativePath extends File {
         return new NativePath(directory, text);
     }
 
-    /** A path's own bytes, which only its URI reveals; a string is already decoded. */
+    /**
+     * Returns the raw bytes of a path from its URI. A path's string is of no use for this, because it is already
+     * decoded.
+     */
     private static byte[] bytes(String raw) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         byte[] escaped = raw.getBytes(StandardCharsets.US_ASCII);
@@ -58,7 +61,7 @@ final class NativePath extends File {
         return bytes.toByteArray();
     }
 
-    /** What lmdbjava passes on. */
+    /** Returns the string that lmdbjava passes to native code. */
     @Override
     public String getAbsolutePath() {
         return text;

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Provides LMDB's native library before lmdbjava looks for it. By default lmdbjava unpacks a new copy into the
- * temporary folder at each start, and a killed process leaves it there. Here it is unpacked once, into the store's own
- * directory, where nobody else can replace it.
+ * temporary folder at each start, and a killed process leaves that copy behind. This class unpacks the library once,
+ * into the store's own directory, where other users can't replace it.
  */
 final class Natives {
     private static final String LIBRARY = "lmdbjava.native.lib";
@@ -21,7 +21,10 @@ final class Natives {
     private static final String JFFI = "jffi.extract.dir";
     private static final String LMDBJAVA = "lmdbjava.extract.dir";
 
-    /** The path set by this class. The file may be gone if a damaged log was moved away before LMDB was first used. */
+    /**
+     * The library path that this class has set. The file may be gone if a damaged log was moved away before LMDB was
+     * first used.
+     */
     private static @Nullable String ours;
 
     private Natives() {}
@@ -40,7 +43,7 @@ final class Natives {
         boolean chosen = isChosen(System.getProperty(LIBRARY))
                 || System.getProperty("lmdbjava.embedded.lib") != null
                 || System.getProperty(LMDBJAVA) != null
-                || (!canRun(directory) && canRun(temporary())); // There lmdbjava unpacks it itself.
+                || (!canRun(directory) && canRun(temporary())); // lmdbjava then uses the temporary folder.
         String name = libraryName(System.getProperty("os.name", ""), System.getProperty("os.arch", ""));
         if (!chosen && name != null) {
             byte[] content = content(name);
@@ -57,7 +60,10 @@ final class Natives {
         return Path.of(System.getProperty("java.io.tmpdir", "/tmp"));
     }
 
-    /** Whether a library can be put there and loaded. This fails if the file system is mounted {@code noexec}. */
+    /**
+     * Whether a library can be written to a directory and loaded from there. This fails if the file system is mounted
+     * {@code noexec}.
+     */
     private static boolean canRun(Path directory) {
         Path probe = null;
         try {
@@ -83,11 +89,11 @@ final class Natives {
                 Files.delete(probe);
             }
         } catch (IOException e) {
-            // The file is empty.
+            // A leftover probe file is empty and harmless.
         }
     }
 
-    /** A one-line message for users if the libraries could not be loaded. */
+    /** Returns a one-line message that tells the user why the native libraries could not be loaded, and what to do. */
     static String refusal(Path directory, Throwable cause) {
         boolean nowhere = !canRun(directory) && !canRun(temporary());
         String why = nowhere
@@ -101,7 +107,7 @@ final class Natives {
         return library != null && !(library.equals(ours) && !Files.exists(Path.of(library)));
     }
 
-    /** The name of the library in lmdbjava's jar; null if it does not support this system. */
+    /** Returns the name of the native library for an operating system and architecture, or null if none is shipped. */
     static @Nullable String libraryName(String os, String architecture) {
         String arch =
                 switch (architecture) {
@@ -126,8 +132,8 @@ final class Natives {
     }
 
     /**
-     * A running process keeps the file that it has loaded, so a different one is moved into its place and never written
-     * over it.
+     * Writes the library unless it is up to date. A different version is renamed into place and never written over the
+     * old file, which a running process may have loaded.
      */
     static void unpack(Path file, byte[] content) throws IOException {
         if (Files.isRegularFile(file) && Arrays.equals(Files.readAllBytes(file), content)) {

@@ -11,12 +11,12 @@ import org.lmdbjava.SeekOp;
 import org.lmdbjava.Txn;
 
 /**
- * The entries' records in a transaction, in LMDB's order. Any of them may be damaged or missing. A damaged key misleads
- * LMDB's search within the page, so an entry that it does not find is searched for one by one among the records before
- * it.
+ * A cursor over the entry records in a transaction, any of which may be damaged or missing. A damaged key misleads
+ * LMDB's binary search within a page, so an entry that LMDB does not find is searched for linearly, starting at an
+ * earlier record.
  */
 final class Records implements AutoCloseable {
-    /** More than fit into a page. */
+    /** An upper bound for the number of records in one page. */
     private static final int NEIGHBOURS = 2048;
 
     private final EntryCodec codec;
@@ -24,9 +24,9 @@ final class Records implements AutoCloseable {
     private final Cursor<ByteBuffer> cursor;
 
     /**
-     * The records of a transaction.
+     * Opens a cursor in a transaction.
      *
-     * @param terms the log's; an entry with another term was dropped long ago, and counts as damaged
+     * @param terms the log's term history; an entry with another term is stale and counts as damaged
      */
     Records(LmdbEnvironment environment, EntryCodec codec, Terms terms, Txn<ByteBuffer> transaction) {
         this.codec = codec;
@@ -34,18 +34,21 @@ final class Records implements AutoCloseable {
         this.cursor = environment.entries().openCursor(transaction);
     }
 
-    /** Moves to an entry's record, or to one before it from which it will be reached; false if there is none. */
+    /**
+     * Moves to an entry's record, or to an earlier record from which a scan will reach it. Returns false if there is no
+     * such record.
+     */
     boolean find(long index) {
         return cursor.get(codec.key(index), GetOp.MDB_SET)
                 || cursor.get(codec.key(Math.max(0, index - NEIGHBOURS)), GetOp.MDB_SET_RANGE);
     }
 
-    /** Moves to the next record; false if there is none. */
+    /** Moves to the next record, and returns false if there is none. */
     boolean next() {
         return cursor.seek(SeekOp.MDB_NEXT);
     }
 
-    /** The current entry. */
+    /** Decodes the entry at the cursor. */
     LogEntry entry() throws CorruptLogException {
         LogEntry entry = codec.decode(index(), cursor.val());
         if (!terms.allow(entry.index(), entry.term())) {
@@ -59,7 +62,10 @@ final class Records implements AutoCloseable {
         return codec.index(cursor.key());
     }
 
-    /** The current entry's position, even if its payload is damaged; null if the position is damaged. */
+    /**
+     * Returns the index and term at the cursor even if the payload is damaged, or null if the record's header is
+     * damaged or stale.
+     */
     private @Nullable LogPosition position() {
         try {
             long term = codec.term(index(), cursor.val());
@@ -70,10 +76,9 @@ final class Records implements AutoCloseable {
     }
 
     /**
-     * The position of an entry in the log. If its term is lost, it is inferred if the entries around it have the same
-     * term.
+     * Returns the index and term of an entry. A lost term is inferred if the entries on both sides have the same term.
      *
-     * @throws CorruptLogException if it can't be inferred
+     * @throws CorruptLogException if the term is lost and can't be inferred
      */
     LogPosition position(StoredLog log, long index) throws CorruptLogException {
         LogPosition before = log.base();
@@ -100,7 +105,7 @@ final class Records implements AutoCloseable {
         throw codec.damaged(index, "its term is lost, so the log can't begin or end with it");
     }
 
-    /** Deletes all records from an entry on. Damaged records before it may be deleted too. */
+    /** Deletes all records from an index on. Damaged records just before that index may be deleted too. */
     void deleteFrom(long index) {
         for (boolean more = cursor.last(); more; more = cursor.last()) {
             if (index() < index && position() != null) {
@@ -111,11 +116,11 @@ final class Records implements AutoCloseable {
     }
 
     /**
-     * Deletes records from the front, up to an entry.
+     * Deletes records from the start of the database, up to and including an index.
      *
-     * @param most the maximum number
-     * @param last the log's last entry; records beyond it have a damaged key
-     * @return whether there are more
+     * @param most the maximum number of records to delete
+     * @param last the index of the log's last entry; a record with a higher index has a damaged key
+     * @return whether more records remain to be deleted
      */
     boolean deleteThrough(long index, long most, long last) {
         long deleted = 0;

@@ -15,15 +15,18 @@ import org.lmdbjava.Stat;
 import org.lmdbjava.Txn;
 
 /**
- * A shorter file for a log, because LMDB's files never shrink. It is written beside the old one in pieces, between
- * which the log may change, and then replaces it. A crash leaves one of the two, complete.
+ * Copies a log to a smaller data file, because LMDB never shrinks its files. The copy is written in chunks, between
+ * which the log may change, and then replaces the original. A crash leaves one of the two files, complete.
  */
 final class SmallerFile implements Closeable {
     private static final String FOLDER = "smaller";
 
     private static final int PIECE_BYTES = 1 << 20;
 
-    /** The most pieces beyond the initial number: copying a log that grows just as fast would never end. */
+    /**
+     * Limits the extra chunks for entries appended during the copy: copying a log that grows just as fast would never
+     * end.
+     */
     private static final long MORE_PIECES = 100;
 
     private final LmdbEnvironment log;
@@ -32,12 +35,12 @@ final class SmallerFile implements Closeable {
     private final EntryCodec entryCodec;
     private final EndsCodec endsCodec;
 
-    /** The first entry that has not been copied. */
+    /** The index of the first entry that has not been copied. */
     private long next;
 
     private long piecesLeft;
 
-    /** Begins a new file, and deletes what an earlier attempt has left. */
+    /** Deletes the leftovers of an earlier attempt and creates the new data file. */
     SmallerFile(LmdbEnvironment log) throws IOException {
         this.log = log;
         this.folder = log.directory().resolve(FOLDER);
@@ -48,7 +51,7 @@ final class SmallerFile implements Closeable {
         this.copy = LmdbEnvironment.open(folder, log.disk(), Durability.LOW, LmdbEnvironment.MAP_SIZE);
     }
 
-    /** Whether a new file would save much space, and there is room for it. */
+    /** Whether a new data file would save much space, and the disk has enough free space to write it. */
     static boolean isWorthwhile(LmdbEnvironment log) throws IOException {
         long used = used(log);
         return log.sizeInBytes() > 2 * used + log.disk().worthwhileBytes()
@@ -64,22 +67,22 @@ final class SmallerFile implements Closeable {
         return (stat.branchPages + stat.leafPages + stat.overflowPages) * stat.pageSize;
     }
 
-    /** Deletes what a process that died may have left in a log's directory. */
+    /** Deletes an unfinished copy that a crashed process may have left in a log's directory. */
     static void delete(Path directory) throws IOException {
         Workshop.delete(directory.resolve(FOLDER));
     }
 
-    /** Entries from this one on were dropped from the end of the log. */
+    /** Notes that the entries from an index on were truncated, so that their replacements are copied. */
     void truncated(long from) {
         next = Math.min(next, from);
     }
 
     /**
-     * Copies some more entries.
+     * Copies the next chunk of entries.
      *
      * @param stored the current bounds of the log
      * @return whether there is more to copy; if not, the new file equals the log
-     * @throws IOException also if the log grows as fast as it is copied
+     * @throws IOException if copying fails, or if the log grows as fast as it is copied
      */
     boolean copyPiece(StoredLog stored) throws IOException {
         piecesLeft--;
@@ -89,7 +92,7 @@ final class SmallerFile implements Closeable {
         long first = Math.max(next, stored.base().index() + 1);
         long copied = log.read(source -> copy.write(target -> {
             try (Records records = new Records(copy, entryCodec, stored.terms(), target)) {
-                // Entries dropped since, at either end.
+                // Removes the entries that were truncated or compacted since the previous chunk.
                 records.deleteFrom(first);
                 records.deleteThrough(
                         stored.base().index(), Long.MAX_VALUE, stored.last().index());
@@ -102,7 +105,7 @@ final class SmallerFile implements Closeable {
     }
 
     /**
-     * Copies records with intact headers; returns the next entry to copy, or the one after the last if there is none.
+     * Copies records with intact headers. Returns the next index to copy, or {@code Long.MAX_VALUE} if all are copied.
      */
     private long copyPiece(Txn<ByteBuffer> source, Txn<ByteBuffer> target, long first) {
         long bytes = 0;
@@ -123,7 +126,7 @@ final class SmallerFile implements Closeable {
         return Long.MAX_VALUE;
     }
 
-    /** A damaged key would violate the order. */
+    /** Whether a record's key and header are intact. Copying a damaged key would violate the key order. */
     private boolean isWhole(long index, ByteBuffer value) {
         try {
             entryCodec.term(index, value);
@@ -133,7 +136,7 @@ final class SmallerFile implements Closeable {
         }
     }
 
-    /** Replaces the log's file with the new one. Nothing has changed since the last piece. */
+    /** Replaces the log's data file with the copy. The log must not have changed since the last chunk. */
     void takeOver() throws IOException {
         long transaction;
         try {
@@ -146,7 +149,7 @@ final class SmallerFile implements Closeable {
         delete(log.directory());
     }
 
-    /** Discards the new file. */
+    /** Discards the unfinished copy. */
     @Override
     public void close() throws IOException {
         copy.close();

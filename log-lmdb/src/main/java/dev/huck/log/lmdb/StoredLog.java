@@ -5,28 +5,30 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * The contents of an environment.
+ * The bounds and term history of the log in an LMDB environment.
  *
- * @param base the base
- * @param last the last entry, or the base
+ * @param base the position just before the log's first entry
+ * @param last the position of the last entry, or the base if the log is empty
  * @param terms the term of each entry
- * @param pending whether there may be records below the base that remain to be deleted
+ * @param pending whether compacted records may remain to be deleted
  */
 record StoredLog(LogPosition base, LogPosition last, Terms terms, boolean pending) {
 
-    /** A log without entries. */
+    /** Returns the state of a log without entries. */
     static StoredLog empty(LogPosition base) {
         return new StoredLog(base, base, Terms.NONE, false);
     }
 
-    /** Whether an entry with this index and term is part of the log, and not a dropped one; as far as is known. */
+    /**
+     * Whether an entry with this index and term can be part of the log, according to the bounds and the term history.
+     */
     boolean mayHave(long index, long term) {
         return index > base.index() && index <= last.index() && terms.allow(index, term);
     }
 
     /**
-     * Reads the bounds of the log, which are stored separately from the entries; initialises a new environment as an
-     * empty log. Missing entries are detected when they are read.
+     * Reads the log's bounds, which are stored separately from the entries, or initialises a new environment as an
+     * empty log. Missing entries are detected only when they are read.
      */
     static StoredLog loadOrCreate(LmdbEnvironment environment) throws IOException {
         EndsCodec codec = new EndsCodec(environment.file());

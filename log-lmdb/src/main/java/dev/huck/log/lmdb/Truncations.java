@@ -3,16 +3,16 @@ package dev.huck.log.lmdb;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a read that takes several transactions whether entries it has delivered were dropped meanwhile. Entries after
- * them would then belong to another history.
+ * Tells a read that spans several transactions whether entries that it has delivered were truncated meanwhile. The
+ * following entries would then not continue the delivered entries.
  *
- * <p>The truncations form a list without a head: each read holds the last one from when it began, and those before the
- * oldest read are garbage collected.
+ * <p>The truncations form a linked list. Each read holds the node that was the latest when the read began, and nodes
+ * older than the oldest read are garbage collected.
  */
 final class Truncations {
     private volatile Mark last = new Mark(Long.MAX_VALUE);
 
-    /** A truncation, and the ones after it. */
+    /** One truncation, with a link to the next truncation. */
     static final class Mark {
         private final long from;
         private volatile @Nullable Mark next;
@@ -21,7 +21,7 @@ final class Truncations {
             this.from = from;
         }
 
-        /** Whether a truncation after this one dropped the entry at an index. */
+        /** Whether a truncation after this one removed the entry at an index. */
         boolean dropped(long index) {
             for (Mark mark = next; mark != null; mark = mark.next) {
                 if (mark.from <= index) {
@@ -32,14 +32,14 @@ final class Truncations {
         }
     }
 
-    /** The latest truncation, for {@link Mark#dropped}; get it before the read's first transaction. */
+    /** Returns the latest truncation, for {@link Mark#dropped}. Call this before the read's first transaction. */
     Mark now() {
         return last;
     }
 
     /**
-     * Announces a truncation before it is committed, so that nobody sees its effect without knowing of it. Only the
-     * writer calls this and {@link #end}.
+     * Announces a truncation before it is committed, so that no reader sees its effect without knowing of it. Only the
+     * writing thread calls this and {@link #end}.
      */
     Mark begin(long from) {
         Mark mark = new Mark(from);
@@ -48,8 +48,8 @@ final class Truncations {
     }
 
     /**
-     * The truncation was committed or has failed. Called only then, because it still lies ahead of reads that begin
-     * before the commit.
+     * Marks a truncation as the latest, after it was committed or has failed. Doing so earlier would hide the
+     * truncation from reads that begin before the commit.
      */
     void end(Mark begun) {
         last = begun;

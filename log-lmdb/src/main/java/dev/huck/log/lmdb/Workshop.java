@@ -6,13 +6,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A folder within a log's directory in which a file is prepared before it is moved into place. Anything left there by a
- * dead process is deleted.
+ * A folder within a log's directory in which a file is prepared before it is moved into place. Leftovers of a crashed
+ * process are deleted.
  */
 final class Workshop {
     private Workshop() {}
 
-    /** Creates the folder, empty. */
+    /** Creates an empty folder, deleting any previous folder of that name. */
     static void open(Path folder) throws IOException {
         delete(folder);
         Files.createDirectory(folder);

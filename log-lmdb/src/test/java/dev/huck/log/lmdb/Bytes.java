@@ -2,11 +2,11 @@ package dev.huck.log.lmdb;
 
 import java.util.Arrays;
 
-/** Damages bytes. */
+/** Corrupts byte arrays by flipping bits. */
 final class Bytes {
     private Bytes() {}
 
-    /** Flips one bit in each place where the pattern is; says how many there were. */
+    /** Flips one bit in each occurrence of a pattern, and returns the number of occurrences. */
     static int flipAll(byte[] bytes, byte[] pattern) {
         int found = 0;
         for (int at = 0; at + pattern.length <= bytes.length; at++) {

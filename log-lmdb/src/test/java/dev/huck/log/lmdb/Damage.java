@@ -3,7 +3,7 @@ package dev.huck.log.lmdb;
 import java.util.Arrays;
 import java.util.Random;
 
-/** What disks do to files, at a random place. */
+/** The kinds of disk corruption that tests apply at a random offset of the data file. */
 enum Damage {
     BIT_FLIPPED {
         @Override
@@ -11,7 +11,10 @@ enum Damage {
             file[random.nextInt(file.length)] ^= (byte) (1 << random.nextInt(8));
         }
     },
-    /** Where LMDB keeps what leads to all the rest, which a random place seldom is. */
+    /**
+     * Flips a bit near the start of a page, where LMDB keeps its structure. A uniformly random offset seldom hits that
+     * part.
+     */
     BIT_OF_A_HEADER_FLIPPED {
         @Override
         void to(byte[] file, byte[] earlier, Random random) {
@@ -49,7 +52,7 @@ enum Damage {
             System.arraycopy(file, page(file, random), file, page(file, random), PAGE);
         }
     },
-    /** What had been there stays. */
+    /** A page keeps its earlier content, as if its write never reached the disk. */
     WRITE_LOST {
         @Override
         void to(byte[] file, byte[] earlier, Random random) {
@@ -65,10 +68,10 @@ enum Damage {
     private static final int SECTOR = 512;
 
     /**
-     * Damages a file.
+     * Corrupts the content of a data file.
      *
-     * @param file its bytes
-     * @param earlier what they were a few commits ago
+     * @param file the file's bytes, which are modified
+     * @param earlier the file's bytes a few commits ago
      */
     abstract void to(byte[] file, byte[] earlier, Random random);
 

@@ -24,10 +24,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Damage at random places of LMDB's file: the log is refused, or it is what it was and goes on. If LMDB stops this process,
- * the last line printed says with which seed.
+ * Damages LMDB's data file at random offsets. The log must either be refused, or keep its bounds and accept further
+ * changes. If LMDB crashes the test process, the last line printed names the seed.
  *
- * <p>{@code -Dhuck.lmdb.damages=5000} does it more often, {@code -Dhuck.lmdb.seed=17} begins elsewhere.
+ * <p>{@code -Dhuck.lmdb.damages=5000} sets the number of iterations, and {@code -Dhuck.lmdb.seed=17} sets the first
+ * seed.
  */
 @Tag("long")
 class DamagedFileTest {
@@ -105,7 +106,10 @@ class DamagedFileTest {
         }
     }
 
-    /** What can be read is what was written; one that can't is named, and behind it reading goes on. */
+    /**
+     * Asserts that each readable entry equals the entry written, and that reading can continue after each damaged
+     * range.
+     */
     private void checkEntries(LogStore store, String damage) throws IOException {
         long next = base.index() + 1;
         while (next <= store.last().index()) {

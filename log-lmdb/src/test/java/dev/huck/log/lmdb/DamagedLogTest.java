@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Txn;
 
-/** Damage that is found when a log is opened: it is named, and never read around. */
+/** Tests damaged LMDB logs. Damage must be reported with its location, and must never be skipped silently. */
 @Tag("long")
 class DamagedLogTest {
     private final LogStoreProvider provider = new LmdbLogStoreProvider();
@@ -59,14 +59,14 @@ class DamagedLogTest {
         assertFalse(Files.exists(data));
     }
 
-    /** Its end is gone, and with it the list of free pages. */
+    /** Truncating the data file also removes the list of free pages. */
     @Test
     void aFileThatWasCutOffIsReported() throws IOException {
         for (long length : new long[] {Files.size(data) - 4096, 50_000, 5_000, 1_000}) {
             cutOff(length);
             assertReported("goes beyond the end of the file");
         }
-        assertFalse(Files.exists(directory.resolve(DamagedFile.BAD)), "nothing is changed");
+        assertFalse(Files.exists(directory.resolve(DamagedFile.BAD)), "no repair may be attempted");
     }
 
     @Test
@@ -97,7 +97,7 @@ class DamagedLogTest {
         }
     }
 
-    /** Where the write of a page was lost, what was there before shows again, whole and with the right indexes. */
+    /** If a page write is lost, the page's earlier entries reappear, intact and with the right indexes. */
     @Test
     void whatWasDroppedIsNeverTakenForWhatCameInItsPlace() throws IOException {
         List<byte[]> earlier = new ArrayList<>();
@@ -127,7 +127,7 @@ class DamagedLogTest {
         }
     }
 
-    /** Up to entry 499 all are of term 1, and then of term 2. */
+    /** Asserts that all readable entries up to index 499 have term 1, and all later entries have term 2. */
     private void assertNothingIsOld(LogPosition last) throws IOException {
         try (LogStore store = open()) {
             assertEquals(last, store.last());
@@ -144,11 +144,11 @@ class DamagedLogTest {
                 }
             }
         } catch (CorruptLogException e) {
-            assertEquals(0, e.index(), "it is refused as a whole");
+            assertEquals(0, e.index(), "the whole log must be refused");
         }
     }
 
-    /** Long payloads have pages of their own, and a client may write there what looks like a page of entries. */
+    /** Large payloads are stored on overflow pages, where a client can write bytes that look like a leaf page. */
     @Test
     void whatAClientHasWrittenIsNeverTakenForAPage() throws IOException {
         byte[] payload = new byte[20_000];
@@ -181,7 +181,7 @@ class DamagedLogTest {
                 return at / 4096 * 4096;
             }
         }
-        throw new AssertionError("it is not there");
+        throw new AssertionError("the file does not contain these bytes");
     }
 
     private static byte[] recordOf(long index) {
@@ -216,7 +216,7 @@ class DamagedLogTest {
         assertReported("is damaged, or not an LMDB file");
     }
 
-    /** As when LMDB passes over a page that is lost. */
+    /** Simulates the loss of whole pages by deleting their records. */
     @Test
     void missingEntriesCostNothingButThemselves() throws IOException {
         remove(1, 11);
@@ -229,7 +229,7 @@ class DamagedLogTest {
                 assertLost(store, 11, 11);
                 assertLost(store, 12, 1000, 1400);
                 assertLost(store, 1401, 1990, 2000);
-                // Of one term on both sides.
+                // The new bounds are lost entries whose term can be inferred from their neighbours.
                 store.truncatePrefix(1100);
                 store.truncateSuffix(1995);
                 assertEquals(new LogPosition(1100, 1), store.base());
@@ -245,7 +245,7 @@ class DamagedLogTest {
         }
     }
 
-    /** Of which term a lost entry was is not guessed. */
+    /** The term of a lost entry is not guessed if its neighbours have different terms. */
     @Test
     void aLogNeitherBeginsNorEndsWithAnEntryWhoseTermIsLost() throws IOException {
         try (LogStore store = open()) {
@@ -263,7 +263,7 @@ class DamagedLogTest {
         }
     }
 
-    /** LMDB searches by keys, and finds nothing around one that is out of order. */
+    /** LMDB's binary search misses the records around a key that is out of order. */
     @Test
     void aDamagedKeyCostsNothingButItsEntry() throws IOException {
         for (long wrong : new long[] {1000 ^ 8, 1000 ^ 64, 1000 ^ 256, 1000 ^ 2048, 1000 | 1L << 40, 1000 | 1L << 63}) {
@@ -324,7 +324,7 @@ class DamagedLogTest {
                     assertEquals(2000, store.last().index());
                     store.truncatePrefix(10);
                     store.truncateSuffix(2000);
-                    store.append(entries(2000, 2000)); // says them anew
+                    store.append(entries(2000, 2000)); // Rewrites both copies of the bounds.
                 }
             }
         }
@@ -362,7 +362,7 @@ class DamagedLogTest {
         }
     }
 
-    /** As on a disk that rots: the bytes of the file itself change. */
+    /** Simulates bit rot by changing the bytes of the data file itself. */
     @Test
     void aFlippedByteOfAnyRecordIsReportedByItsIndexWhenItIsRead() throws IOException {
         Path other = directory.resolve("other");
@@ -393,7 +393,7 @@ class DamagedLogTest {
         Files.write(file, bytes);
     }
 
-    /** A log that is moved away takes the native library along that was unpacked into it. */
+    /** Moving a log away also moves the native library that was unpacked into its directory. */
     @Test
     void aLogCanBeMadeInThePlaceOfADamagedOneThatWasMovedAway() throws IOException {
         Path log = directory.resolve("log");
@@ -431,7 +431,7 @@ class DamagedLogTest {
                 .toList();
     }
 
-    /** A read finds what is before the damage, and names that. */
+    /** Asserts that a read delivers the entries before the damage, and then reports the damaged range. */
     private static void assertLost(LogStore store, long from, long first, long last) {
         long[] read = new long[1];
         CorruptLogException reported = assertThrows(
@@ -453,7 +453,7 @@ class DamagedLogTest {
         });
     }
 
-    /** In place, as a bit on the disk changes, and not where LMDB would put the record. */
+    /** Overwrites a record's key in the file, as bit rot would, so that the record stays in its old position. */
     private void replaceKey(long index, long wrong) throws IOException {
         byte[] bytes = Files.readAllBytes(data);
         byte[] record = recordOf(index);
@@ -491,7 +491,7 @@ class DamagedLogTest {
             EndsCodec codec = new EndsCodec(data);
             StoredLog log = environment.read(transaction -> codec.get(environment.meta(), transaction));
             environment.write(transaction -> {
-                codec.put(environment.meta(), transaction, log); // as each change does
+                codec.put(environment.meta(), transaction, log); // Every transaction must write the bounds.
                 damage.in(environment, transaction);
                 return 0;
             });

@@ -23,7 +23,7 @@ class DiskFullTest extends DiskFullContract {
         return new LmdbLogStoreProvider().open(directory, Durability.HIGH);
     }
 
-    /** LMDB makes its lock file by its length alone: the system ends a process that writes to it where there is no space. */
+    /** LMDB's lock file is sparse by default, and writing to its memory map on a full disk would kill the process. */
     @Test
     void aDamagedLogOnAFullDiskIsAnErrorAndIsMendedOnceThereIsSpace() throws IOException {
         Path directory = directory();
@@ -35,7 +35,7 @@ class DiskFullTest extends DiskFullContract {
         Path file = directory.resolve(LmdbEnvironment.DATA_FILE);
         byte[] bytes = Files.readAllBytes(file);
         int page = new String(bytes, ISO_8859_1).indexOf("entry-50-") / 4096 * 4096;
-        bytes[page + 10] = -1; // its flags
+        bytes[page + 10] = -1; // Corrupts the page's flags.
         Files.write(file, bytes);
         Path filler = fillDisk(0);
         IOException full = assertThrows(IOException.class, () -> open(directory));

@@ -15,7 +15,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What we know of LMDB's file is what LMDB writes. */
+/** Tests that the checker's model of the file format matches what LMDB really writes. */
 class FileCheckTest {
     @TempDir
     private Path directory;

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Where LMDB's pages are, and how an entry is damaged. */
+/** Locates and damages the pages and entries of an LMDB log, for the log store contract. */
 final class LmdbFaults implements LogStoreFaults {
     private static final int PAGE = 4096;
     private static final int FLAGS = 10;
@@ -31,7 +31,7 @@ final class LmdbFaults implements LogStoreFaults {
         Files.write(file, bytes);
     }
 
-    /** The first, the second and the last page of each kind, in use or not; and the number of the last commit. */
+    /** Returns the first, second and last page of each kind, whether in use or free, and the last-commit file. */
     @Override
     public List<StoredRecord> records(Path directory) throws IOException {
         Path file = directory.resolve(LmdbEnvironment.DATA_FILE);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Holds the store to the contract. */
+/** Runs the log store contract against the LMDB store. */
 @Tag("long")
 class LmdbLogStoreContractTest extends LogStoreContract {
     @TempDir

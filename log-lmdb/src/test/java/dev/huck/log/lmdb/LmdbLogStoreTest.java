@@ -24,7 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.lmdbjava.Env;
 import org.lmdbjava.Txn;
 
-/** What is this store's own: the map, pending deletion, natives, failures. */
+/**
+ * Tests the behaviour that is specific to the LMDB store: the memory map, deferred deletion, native libraries and
+ * failures.
+ */
 class LmdbLogStoreTest {
     private static final long SMALL_MAP = 256 << 10;
 
@@ -44,7 +47,7 @@ class LmdbLogStoreTest {
         }
     }
 
-    /** LMDB in one process twice on one file damages it. */
+    /** Opening the same data file twice in one process would damage the file. */
     @Test
     void aDirectoryIsOpenedOnceWhateverItIsCalled() throws IOException {
         Path link = Files.createSymbolicLink(directory.resolve("link"), directory.resolve("log"));
@@ -151,7 +154,7 @@ class LmdbLogStoreTest {
         }
     }
 
-    /** Lets one step fail, the n-th from when that is said. */
+    /** Makes one disk step fail, after a given number of successful steps. */
     private static final class FailingStep implements DiskSteps {
         private int left = Integer.MAX_VALUE;
 
@@ -197,17 +200,17 @@ class LmdbLogStoreTest {
                 try {
                     shrink(store);
                 } catch (IOException e) {
-                    failures++; // Before the new file is there, a failure costs only the attempt.
+                    failures++; // A failure during the copy is not thrown; it only aborts the attempt.
                 }
                 all = failing.left >= 0;
-                assertEquals(1, store.read(2, entry -> true), "behind step " + steps);
+                assertEquals(1, store.read(2, entry -> true), "after a failure at step " + steps);
             }
         }
         System.out.println(steps + " steps, " + failures + " failures");
         assertTrue(failures > 2 && steps > 5, steps + " steps, " + failures + " failures");
     }
 
-    /** Which takes several pieces, between which it is changed at both ends, and reads go on. */
+    /** The copy takes several chunks. Between the chunks the log is truncated, compacted, appended to and read. */
     @Test
     void aFileThatIsMostlyFreeGetsShorterWhileTheLogIsUsed() throws IOException {
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
@@ -263,7 +266,7 @@ class LmdbLogStoreTest {
         }
     }
 
-    /** What is killed while it writes one leaves some of it. */
+    /** A process that is killed while it shrinks the data file leaves a partial copy behind. */
     @Test
     void aShorterFileThatIsNotFinishedIsDeletedByTheNextStart() throws IOException {
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
@@ -273,7 +276,7 @@ class LmdbLogStoreTest {
                 assertTrue(store.shrink());
             }
             store.reset(new LogPosition(7, 1));
-            assertEquals(List.of(), smaller(), "it is of no use any more");
+            assertEquals(List.of(), smaller(), "a reset must discard the copy");
         }
         Files.createDirectory(directory.resolve("smaller"));
         Files.write(directory.resolve("smaller").resolve("data.mdb"), new byte[100]);
@@ -351,7 +354,7 @@ class LmdbLogStoreTest {
                     LmdbEnvironment.open(directory, Disk.REAL, durability, LmdbEnvironment.MAP_SIZE);
             LogDirectory lock = LogDirectory.lock(directory.toRealPath());
             try (LogStore store = LmdbLogStore.open(lock, environment, durability)) {
-                environment.close(); // so that a sync fails, if there is one
+                environment.close(); // Makes any real sync fail.
                 IOException first = assertThrows(IOException.class, store::sync, durability::name);
                 IOException later = assertThrows(IOException.class, store::sync);
                 assertSame(first, later.getCause());
@@ -408,7 +411,7 @@ class LmdbLogStoreTest {
         return LmdbLogStore.open(directory, Disk.REAL, Durability.MEDIUM, mapSize);
     }
 
-    /** Records on disk, those that wait for their deletion included. */
+    /** Counts the records on disk, including compacted records that are not deleted yet. */
     private long records() throws IOException {
         try (LmdbEnvironment environment =
                 LmdbEnvironment.open(directory, Disk.REAL, Durability.MEDIUM, LmdbEnvironment.MAP_SIZE)) {
@@ -422,11 +425,11 @@ class LmdbLogStoreTest {
         }
     }
 
-    /** What is killed while it makes a log leaves a directory of which it is known whose it is. */
+    /** A process that is killed while it creates a log must leave a directory that this store recognises as its own. */
     @Test
     void aDirectoryHoldsALogFromItsFirstFileOn() throws IOException {
         Path made = directory.resolve("made");
-        Files.createDirectories(made.resolve(LogDirectory.LOCK)); // which can't be locked
+        Files.createDirectories(made.resolve(LogDirectory.LOCK)); // Makes locking fail.
         LmdbLogStoreProvider provider = new LmdbLogStoreProvider();
         assertThrows(IOException.class, () -> provider.open(made, Durability.HIGH));
         assertTrue(provider.existsIn(made));
@@ -434,7 +437,7 @@ class LmdbLogStoreTest {
         provider.open(made, Durability.HIGH).close();
     }
 
-    /** What is killed, or loses power, while LMDB begins its file. */
+    /** Simulates a crash or power failure while LMDB initialises a new data file. */
     @Test
     void aFileThatWasHalfMadeIsInNobodysWay() throws IOException {
         Path half = Files.createDirectory(directory.resolve("new"));

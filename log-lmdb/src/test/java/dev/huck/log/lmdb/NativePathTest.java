@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Folders whose names have letters beyond ASCII. */
+/** Tests log directories whose names contain non-ASCII characters. */
 class NativePathTest {
     @TempDir
     private Path folder;

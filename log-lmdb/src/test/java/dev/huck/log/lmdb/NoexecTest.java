@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** File systems from which no library can be loaded; wants root on Linux. Each in a process of its own, as natives are loaded once. */
+/**
+ * Tests file systems that are mounted noexec. Needs root on Linux. Each test uses a child process, because a JVM loads
+ * native libraries only once.
+ */
 @Tag("ci")
 class NoexecTest {
     @TempDir
@@ -48,7 +51,7 @@ class NoexecTest {
     }
 
     private void write(Path directory, Path temporary) throws IOException, InterruptedException {
-        // Where jffi may not put its library there, it tries the working directory.
+        // If jffi can't use the temporary folder, it tries the working directory, so that is noexec too.
         List<String> jvm = List.of("-Djava.io.tmpdir=" + temporary, "-Duser.dir=" + disk);
         new KilledWriter(new LmdbLogStoreProvider(), directory, Durability.HIGH, jvm, 7)
                 .run(level -> open(directory), () -> open.close(), 3, () -> {});

@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The contract's crashes and failing steps, for a store whose file is damaged before it is opened and so replaced each time.
- * The damage is to no entry: so nothing may be missing, whatever the crash has left of the two files.
+ * Runs the contract's crash and failure tests on a store whose data file is damaged, and therefore repaired, at each
+ * opening. The damage affects no entry, so no entry may be missing, wherever a crash interrupts the repair.
  */
 @Tag("long")
 class ReplacedFileTest {
-    /** So often it is opened before it is used: most crashes are then in what this is about. */
+    /** The store is opened this many extra times before it is used, so that most crashes hit a repair. */
     private static final int TIMES = 2;
 
     private static final byte[] NAME = "meta".getBytes(StandardCharsets.US_ASCII);
@@ -71,7 +71,9 @@ class ReplacedFileTest {
         assertTrue(damaged > 0);
     }
 
-    /** Of the database with the log's ends, in each page that says it or said it; unless there are none yet. */
+    /**
+     * Sets the meta database's record count to zero, in every page that holds a current or stale copy of that count.
+     */
     private void misstateNumberOfRecords(Path file) throws IOException {
         if (Files.exists(file)) {
             byte[] bytes = Files.readAllBytes(file);

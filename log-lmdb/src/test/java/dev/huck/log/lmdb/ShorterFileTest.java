@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract's crashes and failing steps, for a store whose file is replaced by a shorter one each time it is opened. */
+/**
+ * Runs the contract's crash and failure tests on a store whose data file is replaced by a smaller copy at each opening.
+ */
 @Tag("long")
 class ShorterFileTest {
     private static final long ALWAYS = Integer.MIN_VALUE;

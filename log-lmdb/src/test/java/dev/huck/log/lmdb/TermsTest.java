@@ -10,12 +10,15 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class TermsTest {
-    /** However the log was appended to and truncated; of entries that are older than the newest terms nothing is said. */
+    /**
+     * Checks random sequences of appends and truncations. For entries that precede the term history, any term is
+     * permitted.
+     */
     @Test
     void anEntryIsOfOneTermOnly() {
         for (int seed = 1; seed <= 100; seed++) {
             Random random = new Random(seed);
-            List<Long> log = new ArrayList<>(); // the term of each entry, from 1 on
+            List<Long> log = new ArrayList<>(); // The term of each entry, from index 1 on.
             Terms terms = Terms.NONE;
             long highest = 0;
             for (int step = 0; step < 100; step++) {

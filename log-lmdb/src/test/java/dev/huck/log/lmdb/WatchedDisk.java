@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.function.Supplier;
 
 /**
- * The system's disk, whose steps are told to the contract's tests. Of a commit only the outcome is seen, so its steps are
- * told when it is over, as system calls show them: the pages that are new are written and synced; then one of the first two
- * pages, which says what is the newest, is written, and synced at {@code HIGH}.
+ * Performs real disk operations and reports each step to the contract's crash and failure tests. LMDB's commit can't be
+ * observed from Java, so its steps are reported afterwards, in the order of its system calls: the new pages are written
+ * and synced; then one of the two meta pages is written, and synced at {@code HIGH}.
  */
 record WatchedDisk(DiskSteps steps, Durability durability, long worthwhileBytes) implements Disk {
     private static final long FIRST_PAGES = 2 * PageManager.getInstance().pageSize();

@@ -9,14 +9,17 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.ServiceLoader;
 
-/** A process that opens a log and writes to it. In a package of its own, as an application is. */
+/**
+ * A test program that opens a log and appends to it. It is in a separate package, so that it uses the store as an
+ * application would.
+ */
 public final class Opening {
     private Opening() {}
 
     /**
-     * Opens a log and appends an entry, or says why that can't be done.
+     * Opens a log and appends an entry, or prints why that failed.
      *
-     * @param arguments the log's directory, and anything to wait, with the log open, until it is killed
+     * @param arguments the log's directory; with any second argument, the program keeps the log open until it is killed
      * @throws InterruptedException never
      */
     public static void main(String[] arguments) throws InterruptedException {

@@ -7,19 +7,19 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Checks everything in a file that LMDB trusts when it uses it. The log's own records are not included: they have
- * checksums, and LMDB passes them on without looking at them.
+ * Checks all structures of a data file that LMDB trusts without checking. The log's own records are not checked here:
+ * they have checksums, and LMDB does not interpret them.
  */
 public final class FileCheck {
     private FileCheck() {}
 
     /**
-     * Checks a file that nobody has open.
+     * Checks a data file that is not open in LMDB.
      *
-     * @param path not empty
-     * @param lastCommit id of a transaction that was certainly on disk; 0 if unknown
-     * @throws DamagedPageException if LMDB must not open the file; names the page
-     * @throws IOException if it can't be read
+     * @param path a data file that is not empty
+     * @param lastCommit the id of a transaction that was certainly on disk; 0 if unknown
+     * @throws DamagedPageException if LMDB must not open the file; the message names the page
+     * @throws IOException if the file can't be read
      */
     public static void check(Path path, long lastCommit) throws IOException, DamagedPageException {
         try (PageFile file = new PageFile(path)) {
@@ -51,7 +51,7 @@ public final class FileCheck {
         return trees;
     }
 
-    /** The records of a database whose keys all have the same length. */
+    /** Checks the flags of each record in a database, and that all keys have the same length. */
     private static final class Records implements TreeWalk.Visitor {
         private int keyBytes;
 

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.util.BitSet;
 
 /**
- * Reads the list of free pages. The key of a record in that tree is the id of the transaction that freed the pages; its
- * value is their count and their numbers, the highest first.
+ * Reads LMDB's list of free pages, which is a B-tree. Each key is the id of the transaction that freed pages. Each
+ * value is the count of those pages and their numbers, the highest first.
  */
 final class FreePages implements TreeWalk.Visitor {
     private final PageFile file;
@@ -17,7 +17,7 @@ final class FreePages implements TreeWalk.Visitor {
         this.meta = meta;
     }
 
-    /** The free pages, and the pages that list them. */
+    /** Returns the numbers of the free pages, and of the pages that store the free list. */
     static BitSet walk(PageFile file, Meta meta) throws IOException, DamagedPageException {
         BitSet taken = new BitSet();
         FreePages pages = new FreePages(file, meta);

@@ -3,14 +3,15 @@ package dev.huck.log.lmdb.page;
 import java.io.IOException;
 
 /**
- * The contents of the two meta pages. A commit overwrites the older one, so their transaction ids differ by one.
+ * The content of one of LMDB's two meta pages. A commit overwrites the older meta page, so their transaction ids differ
+ * by one.
  *
- * @param number of the page
- * @param pageBytes size of a page
- * @param pages number of pages, used or free
- * @param transaction id of the last one
- * @param free the free pages
- * @param names the other databases, by name
+ * @param number the page number, 0 or 1
+ * @param pageBytes the size of a page
+ * @param pages the number of pages in the file, used or free
+ * @param transaction the id of the transaction that wrote this meta page
+ * @param free the database that lists the free pages
+ * @param names the main database, which lists the named databases
  */
 record Meta(long number, int pageBytes, long pages, long transaction, Tree free, Tree names) {
     /** The number of meta pages. */
@@ -19,30 +20,31 @@ record Meta(long number, int pageBytes, long pages, long transaction, Tree free,
     private static final int MAGIC = 0xBEEFC0DE;
     private static final int VERSION = 1;
 
-    // After the page's header: magic (4), version (4), address (8), size of the map (8), two trees, of which the first
-    // begins with the size of a page; last page (8), transaction (8).
+    // After the page's header: magic (4), version (4), address (8), size of the map (8), two database records, of which
+    // the first begins with the page size; last page (8), transaction id (8).
     private static final int AT = Page.HEADER_BYTES;
     private static final int FREE = AT + 24;
     private static final int NAMES = FREE + Tree.BYTES;
     private static final int LAST_PAGE = NAMES + Tree.BYTES;
     private static final int BYTES = LAST_PAGE + 16;
 
-    // Pages that a transaction has allocated and released again are free but were never written: no more than its
-    // changes can account for.
+    // Limits how far the page count may exceed the file's length. Pages that a transaction allocated and freed again
+    // are counted but never written.
     private static final int MAX_UNWRITTEN = 1 << 17;
 
     private static final int MIN_PAGE_BYTES = 512;
     private static final int MAX_PAGE_BYTES = 32 << 10;
 
-    /** Whether pages may contain anything but this. */
+    /** Whether a range of pages lies after the meta pages and within the file's page count. */
     boolean has(long first, long count) {
         return first >= PAGES && count >= 0 && first <= pages - count;
     }
 
     /**
-     * Reads both pages and returns the newer one.
+     * Reads both meta pages and returns the newer one.
      *
-     * @param lastCommit id of a transaction that was certainly on disk, which the page must have reached; 0 if unknown
+     * @param lastCommit the id of a transaction that was certainly on disk, or 0 if unknown; the newer meta page must
+     *     not be older
      */
     static Meta newest(PageFile file, long lastCommit) throws IOException, DamagedPageException {
         Meta first = read(file, 0);
@@ -51,7 +53,7 @@ record Meta(long number, int pageBytes, long pages, long transaction, Tree free,
         Meta newest = first.transaction < second.transaction ? second : first;
         long difference = Math.abs(first.transaction - second.transaction);
         boolean unused = first.transaction == 0 && second.transaction == 0;
-        // The older page is not needed if it is certain which one is newer.
+        // The older meta page may be stale, as long as it is certain which meta page is newer.
         boolean inTurn = difference == 1 || (difference % 2 == 1 && newest.transaction == lastCommit);
         if (second.pageBytes != first.pageBytes || !(unused || (first.transaction % 2 == 0 && inTurn))) {
             throw new DamagedPageException(

@@ -6,24 +6,27 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * A page of LMDB's file (data version 1, that of LMDB 0.9). Numbers are in the machine's byte order.
+ * A page of LMDB's data file (data version 1, as in LMDB 0.9). Numbers are in the computer's native byte order.
  *
- * <p>Header: page number (8 bytes), unused (2), kind (2). Branches and leaves continue with the end of their node table
- * (2) and the start of their nodes (2), long values with the number of their pages (4). A node is a record or a child:
- * length of the data or number of the child (4, and the next 2 for a child), flags (2), length of the key (2), key,
- * data. Nodes begin at even offsets and fill the end of the page without gaps.
+ * <p>Header: page number (8 bytes), unused (2), kind (2). Branch and leaf pages continue with the end of their node
+ * table (2) and the start of their nodes (2), overflow pages with their page count (4). A node is a record or a child
+ * pointer: length of the data or number of the child page (4, and the next 2 for a child), flags (2), length of the key
+ * (2), key, data. Nodes begin at even offsets and fill the end of the page without gaps.
  */
 final class Page {
     static final int HEADER_BYTES = 16;
 
-    /** Kinds of pages. */
+    /** The kinds of pages, as stored in the page header. */
     static final int BRANCH = 1;
 
     static final int LEAF = 2;
     static final int LONG_VALUE = 4;
     static final int META = 8;
 
-    /** Flags of a record: the data is the number of the first page of a long value; the data is a {@link Tree}. */
+    /**
+     * The flags of a record. The first says that its data is the number of an overflow page, the second that its data
+     * is a {@link Tree}.
+     */
     static final int IS_LONG = 1;
 
     static final int IS_TREE = 2;
@@ -65,7 +68,7 @@ final class Page {
         return shortAt(bytes, 10);
     }
 
-    /** For a long value: the number of its pages. */
+    /** Returns the number of pages of the overflow value that starts on this page. */
     long pages() {
         return Integer.toUnsignedLong(intAt(bytes, 12));
     }
@@ -78,12 +81,12 @@ final class Page {
         return shortAt(bytes, 14);
     }
 
-    /** The number of nodes. */
+    /** Returns the number of nodes in this page. */
     int nodes() {
         return (tableEnd() - HEADER_BYTES) / Short.BYTES;
     }
 
-    /** The offset of a node, which identifies it in the other methods. */
+    /** Returns the offset of a node, which identifies the node in the other methods. */
     int node(int index) {
         return shortAt(bytes, HEADER_BYTES + index * Short.BYTES);
     }
@@ -104,17 +107,17 @@ final class Page {
         return keyBegin(node) + shortAt(bytes, node + 6);
     }
 
-    /** The length of a record's data, wherever it is stored. */
+    /** Returns the length of a record's data, whether it is stored inline or on overflow pages. */
     long dataBytes(int node) {
         return Integer.toUnsignedLong(intAt(bytes, node));
     }
 
-    /** For a record with this flag: the first page of its data. */
+    /** Returns the number of the first overflow page of a record that has the overflow flag. */
     long longValue(int node) {
         return longAt(bytes, keyEnd(node));
     }
 
-    /** Checks that this page begins a long value of this many bytes. */
+    /** Checks that this page is the first overflow page of a value of the given size. */
     void checkLongValue(long number, long dataBytes, int pageBytes) throws DamagedPageException {
         if (number() != number
                 || kind() != LONG_VALUE
@@ -124,7 +127,10 @@ final class Page {
         }
     }
 
-    /** Checks that this is the requested page, and that its nodes are where nodes can be. */
+    /**
+     * Checks that this page has the expected number and kind, and that its nodes fill the end of the page without gaps
+     * or overlaps.
+     */
     void check(long number, int kind) throws DamagedPageException {
         if (number() != number || kind() != kind) {
             throw new DamagedPageException(

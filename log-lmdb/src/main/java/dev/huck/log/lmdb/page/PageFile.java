@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.concurrent.locks.LockSupport;
 
-/** LMDB's file as a sequence of pages. Not memory-mapped, because a failing disk would then crash the process too. */
+/**
+ * Reads LMDB's data file as a sequence of pages. The file is not memory-mapped, because a disk error would then crash
+ * the process.
+ */
 final class PageFile implements Closeable {
     private static final int PIECE_BYTES = 64 << 10;
     private static final int ATTEMPTS = 4;
@@ -18,16 +21,17 @@ final class PageFile implements Closeable {
     private final RandomAccessFile file;
     private final long length;
 
-    // Consecutive pages are read together, because each read is expensive; others one by one.
+    // A read-ahead buffer. Sequential reads fill it completely to save system calls; random reads load only the
+    // requested page.
     private final byte[] piece = new byte[PIECE_BYTES];
     private long pieceFrom;
     private int pieceBytes;
     private long readTo;
 
-    /** Whether something stayed unreadable after retries. */
+    /** Whether a sector stayed unreadable after retries. */
     private boolean failing;
 
-    // The first page contains it, and can be read without it.
+    // The real page size is stored in page 0, which can be read without knowing it.
     private int pageBytes = 1;
 
     PageFile(Path path) throws IOException {
@@ -48,7 +52,7 @@ final class PageFile implements Closeable {
         this.pageBytes = pageBytes;
     }
 
-    /** Reads a page, or as much of its beginning as fits. */
+    /** Reads a page, or as much of its beginning as fits into the array. */
     void read(long page, byte[] into) throws IOException, DamagedPageException {
         long from = page * pageBytes;
         checkInside(page, from + into.length);
@@ -59,9 +63,9 @@ final class PageFile implements Closeable {
         readTo = (page + 1) * pageBytes;
     }
 
-    /** Reads a record's value, wherever it is stored. */
+    /** Reads a record's value, whether it is stored inline or on overflow pages. */
     byte[] value(Page leaf, int node) throws IOException, DamagedPageException {
-        int bytes = (int) leaf.dataBytes(node); // checked below if it is not within the page
+        int bytes = (int) leaf.dataBytes(node); // The length of an overflow value is checked below.
         if ((leaf.flags(node) & Page.IS_LONG) == 0) {
             return Arrays.copyOfRange(leaf.bytes, leaf.keyEnd(node), leaf.keyEnd(node) + bytes);
         }
@@ -102,7 +106,7 @@ final class PageFile implements Closeable {
         try {
             readFully(from, piece, count);
         } catch (DamagedPageException e) {
-            // Data that is read ahead may not be needed.
+            // The bad sector may be in the read-ahead part, so read only the requested bytes.
             count = wanted;
             readFully(from, piece, count);
         }
@@ -120,7 +124,7 @@ final class PageFile implements Closeable {
             } catch (EOFException e) {
                 throw new IOException(path + " shrank while it was being read", e);
             } catch (IOException e) {
-                // One bad sector suggests more, and is no longer a coincidence.
+                // After one bad sector, further read errors are unlikely to be transient, so they are not retried.
                 if (attempt == ATTEMPTS || failing) {
                     failing = true;
                     throw new DamagedPageException(from / pageBytes, "can't be read: " + e.getMessage());

@@ -7,10 +7,10 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * Finds the remaining records of a file with damaged pages.
+ * Finds the intact records in an LMDB data file with damaged pages.
  *
- * <p>Any page that is not free is in use. With an intact list of free pages, no page has to be found through another,
- * so a damaged page costs only its own records. Free pages are skipped, because they are full of old records.
+ * <p>Every page that is not free is in use. With an intact free list, leaf pages can be found without following branch
+ * pages, so a damaged page loses only its own records. Free pages are skipped, because they are full of stale records.
  */
 public final class Rescue implements Closeable {
     private final PageFile file;
@@ -18,14 +18,14 @@ public final class Rescue implements Closeable {
     private final Page page;
     private final BitSet leaves = new BitSet();
 
-    /** Accepts a record. */
+    /** Receives the salvaged records. */
     public interface Sink {
         /**
-         * Accepts a record of any database.
+         * Receives a record, which may belong to any database in the file.
          *
-         * @param key belongs to the caller
-         * @param value belongs to the caller; only a checksum tells whether it is intact
-         * @throws IOException to stop
+         * @param key a copy of the record's key
+         * @param value a copy of the record's value; only a checksum can tell whether it is intact
+         * @throws IOException to stop the salvage
          */
         void record(byte[] key, byte[] value) throws IOException;
     }
@@ -37,12 +37,12 @@ public final class Rescue implements Closeable {
     }
 
     /**
-     * Finds the pages that hold records.
+     * Opens a data file and finds the leaf pages that are in use.
      *
-     * @param path the file, which nobody has open
-     * @param lastCommit as for the {@linkplain FileCheck#check check}
+     * @param path the data file, which must not be open in LMDB
+     * @param lastCommit as for {@link FileCheck#check}
      * @throws DamagedPageException if it is uncertain which pages are in use
-     * @throws IOException if it can't be read
+     * @throws IOException if the file can't be read
      */
     public static Rescue open(Path path, long lastCommit) throws IOException, DamagedPageException {
         PageFile file = new PageFile(path);
@@ -60,16 +60,16 @@ public final class Rescue implements Closeable {
         }
     }
 
-    /** Id of the last transaction. */
+    /** Returns the id of the file's last transaction. */
     public long transaction() {
         return meta.transaction();
     }
 
     /**
-     * Passes on all remaining records, in no particular order. If writing a page was lost, old records may be among
+     * Passes all intact records to a sink, in no particular order. If a page write was lost, stale records may be among
      * them.
      *
-     * @throws IOException if the file can't be read, or from the sink
+     * @throws IOException if the file can't be read, or if the sink throws it
      */
     public void records(Sink sink) throws IOException {
         for (int number = leaves.nextSetBit(0); number >= 0; number = leaves.nextSetBit(number + 1)) {
@@ -87,15 +87,15 @@ public final class Rescue implements Closeable {
             try {
                 value = file.value(page, node);
             } catch (DamagedPageException e) {
-                return; // its long value is lost, and with it the record
+                return; // The record is lost, because its overflow pages are damaged.
             }
             sink.record(Arrays.copyOfRange(page.bytes, page.keyBegin(node), page.keyEnd(node)), value);
         }
     }
 
     /**
-     * Clients wrote the contents of long values, which may look like anything, so none of their pages is treated as a
-     * leaf.
+     * Finds the leaf pages in use. Overflow pages are excluded, because clients control their content and could make
+     * them look like leaves.
      */
     private void findLeaves(BitSet free) throws IOException {
         BitSet longValues = new BitSet();

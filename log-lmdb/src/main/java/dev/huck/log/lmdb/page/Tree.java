@@ -1,23 +1,23 @@
 package dev.huck.log.lmdb.page;
 
 /**
- * One of LMDB's databases: its root and size.
+ * The root page and the size of one LMDB database, which is a B-tree.
  *
- * @param flags kind of keys and values
- * @param depth levels of pages, 0 if it is empty
- * @param branches number of inner pages
- * @param leaves number of pages with records
- * @param longPages number of pages of long values
- * @param records number of records
- * @param root number of the root page
+ * @param flags the database's flags, which describe its keys and values
+ * @param depth the number of page levels; 0 if the database is empty
+ * @param branches the number of branch pages
+ * @param leaves the number of leaf pages
+ * @param longPages the number of overflow pages
+ * @param records the number of records
+ * @param root the number of the root page
  */
 record Tree(int flags, int depth, long branches, long leaves, long longPages, long records, long root) {
     static final int BYTES = 48;
 
-    /** The root of an empty database. */
+    /** The root page number of an empty database. */
     static final long NO_PAGE = -1;
 
-    /** Flag: the keys are numbers in the machine's byte order. */
+    /** The flag of a database whose keys are integers in native byte order. */
     static final int NUMBERED = 8;
 
     static Tree read(byte[] bytes, int at) {

@@ -6,8 +6,8 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks a tree in key order and checks everything that LMDB trusts: that each page belongs to this tree alone, that
- * nodes are intact, and that keys are in order.
+ * Walks an LMDB B-tree in key order and checks everything that LMDB trusts: that each page belongs to this tree alone,
+ * that nodes are intact, and that keys are in order.
  */
 final class TreeWalk {
     private static final int MAX_DEPTH = 32;
@@ -25,21 +25,21 @@ final class TreeWalk {
     private long longPages;
     private long records;
 
-    /** Receives each record. */
+    /** Receives each record of the tree. */
     interface Visitor {
         /**
-         * Receives a record.
+         * Receives one record, in key order.
          *
-         * @param leaf valid until this returns
-         * @param node the record's position in it
+         * @param leaf the record's page, valid until this method returns
+         * @param node the record's offset in that page
          */
         void record(Page leaf, int node) throws IOException, DamagedPageException;
     }
 
     /**
-     * Creates a walk.
+     * Prepares the check of one tree.
      *
-     * @param taken the pages in use; those of this tree are added
+     * @param taken the pages known to be in use; the walk adds this tree's pages
      */
     TreeWalk(PageFile file, Meta meta, BitSet taken, Tree tree, Visitor visitor) {
         this.file = file;
@@ -69,7 +69,7 @@ final class TreeWalk {
         }
     }
 
-    /** A subtree whose keys are at least the one key, and below the other. */
+    /** Checks a subtree whose keys must be at least {@code from} and less than {@code to}. */
     private void walk(long number, int level, @Nullable Key from, @Nullable Key to)
             throws IOException, DamagedPageException {
         boolean isLeaf = level == levels.length - 1;
@@ -83,7 +83,7 @@ final class TreeWalk {
             walkRecords(page);
         } else {
             branches++;
-            // A search never looks at the first key of a branch.
+            // LMDB's search ignores the first key of a branch page.
             checkOrder(page, 1, from, to);
             walkChildren(page, level, from, to);
         }
@@ -143,7 +143,7 @@ final class TreeWalk {
         int count = page.nodes();
         for (int i = first; i < count; i++) {
             Key key = new Key(page, page.node(i));
-            // The first key may be the one that leads here.
+            // The first key may equal the separator key in the parent page.
             int least = i == first ? 0 : 1;
             if (before != null && compare(key, before) < least) {
                 throw new DamagedPageException(page.number(), "has keys in the wrong order");

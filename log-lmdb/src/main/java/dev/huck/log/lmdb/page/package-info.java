@@ -1,2 +1,2 @@
-/** Reads LMDB's file without LMDB, which crashes the process on certain damaged pages. */
+/** Reads LMDB's data file in plain Java, because LMDB itself crashes the process on certain damaged pages. */
 package dev.huck.log.lmdb.page;

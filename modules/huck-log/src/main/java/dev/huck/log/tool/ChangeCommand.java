@@ -8,7 +8,10 @@ import java.io.PrintWriter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
-/** A command that describes a change and what it may lose, asks for confirmation, and makes it. */
+/**
+ * The base of the subcommands that modify a directory. It describes the change and what may be lost, asks for
+ * confirmation, and then makes the change.
+ */
 abstract class ChangeCommand extends DirectoryCommand {
     @Option(
             names = {"-y", "--yes"},
@@ -22,10 +25,10 @@ abstract class ChangeCommand extends DirectoryCommand {
     private final String nothing;
 
     /**
-     * A command.
+     * Sets the texts of the confirmation dialogue.
      *
-     * @param word to type as confirmation
-     * @param nothing the answer when nothing has to be changed
+     * @param word the word that the user must type to confirm
+     * @param nothing the message that is printed if no change is needed
      */
     ChangeCommand(String word, String nothing) {
         this.word = word;

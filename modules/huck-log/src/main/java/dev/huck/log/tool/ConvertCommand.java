@@ -5,7 +5,7 @@ import dev.huck.raft.api.NodeDirectory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code huck-log convert}. */
+/** Implements {@code huck-log convert}, which moves a node's log to another log store. */
 @Command(
         name = "convert",
         description = {

@@ -8,7 +8,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** A command on a node's directory. */
+/** The base of all subcommands. It opens the node's directory that the command line names. */
 abstract class DirectoryCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "DIR",

@@ -6,7 +6,7 @@ import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code huck-log dump}. */
+/** Implements {@code huck-log dump}, which prints the log's entries. */
 @Command(
         name = "dump",
         description = {

@@ -10,7 +10,7 @@ import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code huck-log force-config}. */
+/** Implements {@code huck-log force-config}, which turns a surviving node into a new single-node cluster. */
 @Command(
         name = "force-config",
         description = {
@@ -31,7 +31,7 @@ final class ForceConfigCommand extends ChangeCommand {
                             + " and no later entry")
     private @Nullable Place before;
 
-    /** A command in the log. */
+    /** The position of a command in the log: the entry's index, and the command's number within the entry. */
     private record Place(long index, int ordinal) {
         static final class Converter implements ITypeConverter<Place> {
             @Override

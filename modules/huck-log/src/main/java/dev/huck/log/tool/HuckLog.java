@@ -42,7 +42,7 @@ public final class HuckLog {
 
     private static final String LOGGING = "logback.configurationFile";
 
-    /** Has nobody to ask. */
+    /** An instance with empty input, which never confirms a change. */
     static final HuckLog NONE = new HuckLog(new BufferedReader(Reader.nullReader()));
 
     private final BufferedReader in;
@@ -51,13 +51,13 @@ public final class HuckLog {
         this.in = in;
     }
 
-    /** The user's input. */
+    /** Returns the reader from which confirmations are read. */
     BufferedReader in() {
         return in;
     }
 
     /**
-     * Runs a command.
+     * Runs a subcommand and exits with its exit code.
      *
      * @param arguments see {@code --help}
      */
@@ -71,7 +71,8 @@ public final class HuckLog {
 
     /** Runs a command and returns its exit code. */
     static int run(BufferedReader in, PrintStream out, PrintStream err, String... arguments) {
-        // Written as UTF-8 whatever the terminal's character set is thought to be; only control characters are escaped.
+        // Output is always UTF-8, whatever charset the JVM assumes for the terminal. Only control characters are
+        // escaped.
         PrintWriter answers = new PrintWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
         PrintWriter complaints = new PrintWriter(new OutputStreamWriter(err, StandardCharsets.UTF_8), true);
         CommandLine line = new CommandLine(new HuckLog(in))
@@ -82,7 +83,7 @@ public final class HuckLog {
                 .setExecutionExceptionHandler((problem, command, parsed) -> {
                     answers.flush();
                     if (!(problem instanceof HuckException)) {
-                        problem.printStackTrace(complaints); // a bug: finding it takes the stack trace
+                        problem.printStackTrace(complaints); // This is a bug, so the stack trace is needed.
                         return UNUSABLE;
                     }
                     complaints.println("huck-log: " + plain(problem));

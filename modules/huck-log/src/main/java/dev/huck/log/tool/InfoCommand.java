@@ -6,7 +6,7 @@ import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code huck-log info}. */
+/** Implements {@code huck-log info}, which summarises a node's directory or a backup file. */
 @Command(
         name = "info",
         description = {

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The contents of a directory, as lines that begin with their subject. */
+/** Formats the output of {@code huck-log info} as lines with a label and a value. */
 final class InfoText {
     private final List<String> lines = new ArrayList<>();
 

@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Records as JSON, by the names of their components. */
+/** Formats Java records as JSON objects, with the component names as field names. */
 final class Json {
     private Json() {}
 

@@ -4,7 +4,7 @@ import dev.huck.raft.api.DirectoryChange;
 import dev.huck.raft.api.NodeDirectory;
 import picocli.CommandLine.Command;
 
-/** {@code huck-log repair}. */
+/** Implements {@code huck-log repair}, which repairs damage as a starting node would. */
 @Command(
         name = "repair",
         description = {

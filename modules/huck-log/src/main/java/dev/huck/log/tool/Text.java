@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Formats values for people: on one line, without control characters. */
+/** Formats values for a terminal: each on one line, without control characters. */
 final class Text {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "uuuu-MM-dd'T'HH:mm:ss.SSSSSSSSS'Z'", Locale.ROOT)
@@ -38,7 +38,9 @@ final class Text {
         return damage.file() + ": " + (damage.index() == 0 ? "" : entries + ": ") + damage.what();
     }
 
-    /** The replicated time; until the first command it is close to its start. */
+    /**
+     * Formats an entry's replicated time. Before the first command that time is near the epoch, and is shown as a dash.
+     */
     static String of(Instant time) {
         return time.isBefore(FIRST_COMMAND) ? "-" : TIME.format(time);
     }
@@ -51,7 +53,7 @@ final class Text {
     }
 
     /**
-     * A command as one would type it in redis-cli.
+     * Formats a command as it would be typed in redis-cli.
      *
      * @param longest how many bytes of an argument to show; 0 for all
      */
@@ -85,7 +87,10 @@ final class Text {
         return cut ? quoted + "...(" + bytes.length + " bytes)" : quoted;
     }
 
-    /** Length in bytes of the character that begins here; 0 if it can't be shown. */
+    /**
+     * Returns the length in bytes of the UTF-8 character at an offset, or 0 if the character is invalid or not
+     * printable.
+     */
     private static int characterAt(byte[] bytes, int at) {
         int first = bytes[at] & 0xff;
         int length = first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;

@@ -10,11 +10,11 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code huck-log verify}. */
+/** Implements {@code huck-log verify}, which checks a node's directory or a backup file for damage. */
 @Command(
         name = "verify",
         description = {
-            "Reads and checks everything: both copies of the file node, every snapshot, every record of the log, and whether these"
+            "Reads and checks everything: both copies of the metadata file 'node', every snapshot, every record of the log, and whether these"
                     + " fit together. Changes nothing.",
             "Prints a line for each damage, and finally entries=N first=N last=N term=N corrupt=N.",
             ""

@@ -17,8 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code repair}, {@code convert} and {@code force-config}. */
-@SuppressWarnings("try") // to have joined is enough
+/** Tests the subcommands that modify a directory: {@code repair}, {@code convert} and {@code force-config}. */
+@SuppressWarnings("try") // Some nodes are opened only so that they join.
 @Tag("ci")
 class ChangingTest {
     private static final String MARK = "a word that is found again";
@@ -26,10 +26,13 @@ class ChangingTest {
     @TempDir
     private Path folder;
 
-    /** In which the cluster of {@link #member} got its first words: 2, unless the disk was slow. */
+    /**
+     * The term in which the cluster of {@link #member} stored its first words: 2, unless a slow disk caused another
+     * election.
+     */
     private long firstTerm;
 
-    /** What that cluster held in the end. A word whose outcome was unknown is sent again, and may be there twice. */
+    /** The final content of that cluster. A word whose outcome was unknown is sent again, and may appear twice. */
     private String words;
 
     private Path data() {
@@ -65,7 +68,7 @@ class ChangingTest {
         assertEquals(before, Run.of("dump", data()).out());
         assertTrue(Run.of("info", data()).out().contains("backend        " + other(backend)));
         assertEquals(0, Run.of("verify", data()).code());
-        // The option still names the old store: what is on disk wins.
+        // The option still names the old log store, but the store found on disk takes precedence.
         Directories.run(options, node -> {
             assertEquals("one two three four", all(node));
             Directories.add(node, "five");
@@ -96,7 +99,7 @@ class ChangingTest {
     void aMoveThatACrashCutShortIsEndedByTheNextStartOrGivenUp() throws Exception {
         Directories.run(data(), "lmdb", node -> Directories.add(node, "one"));
         assertEquals(0, Run.of("convert", "--yes", "--to", "chronicle", data()).code());
-        // Between the second name and the third.
+        // Simulates a crash after the old log was moved away and before the copy took its name.
         Files.move(data().resolve("log"), data().resolve("log.next"));
         Map<String, String> before = Directories.state(data());
         assertEquals(0, Run.of("verify", data()).code());
@@ -106,8 +109,8 @@ class ChangingTest {
             Directories.add(node, "two");
         });
         assertFalse(Files.exists(data().resolve("log.next")));
-        // Between the first and the second: the node goes on with the old log, and nobody may take the copy for it
-        // later.
+        // Simulates a crash before the old log was moved away. The node continues with the old log, and must delete the
+        // outdated copy.
         Files.move(data().resolve("log.lmdb"), data().resolve("log.next"));
         Directories.run(data(), "lmdb", node -> assertEquals("one two", all(node)));
         assertFalse(Files.exists(data().resolve("log.next")));
@@ -309,7 +312,7 @@ class ChangingTest {
         });
     }
 
-    /** A member of a cluster of two, which has a word that can be damaged. */
+    /** Returns the directory of a stopped member of a two-node cluster, with one damaged log entry. */
     private Path member(boolean snapshot) throws Exception {
         Path second = folder.resolve("second");
         Directories.run(Directories.options(data(), "lmdb").build(), node -> {

@@ -29,8 +29,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Whatever a disk does to a part of a node's directory, while the node is stopped: it starts, it has all again, and so has
- * the cluster, also when every node is damaged, each in another place.
+ * Corrupts a part of the data directory of stopped nodes. Each node must start and recover all data from its peers,
+ * even if every node is damaged in a different place.
  */
 @Tag("long")
 class CorruptionTest {
@@ -39,7 +39,7 @@ class CorruptionTest {
     private static final int NODES = 3;
     private static final long PATIENCE = TimeUnit.SECONDS.toNanos(60);
 
-    /** What three nodes have left when they were stopped, by log store. */
+    /** The directories of a stopped three-node cluster, by log store. */
     private static final Map<String, Past> PASTS = new HashMap<>();
 
     @TempDir
@@ -62,8 +62,8 @@ class CorruptionTest {
     }
 
     /**
-     * Each part with each log store, on one node and on all. The kinds of harm take turns, so that each part and each store
-     * meets all of them; {@code -Dhuck.log.full=true} tries every combination.
+     * Combines each directory part with each log store, on one node and on all nodes. The kinds of corruption rotate,
+     * so that each part and each store meets all of them; {@code -Dhuck.log.full=true} tests every combination.
      */
     static List<Arguments> cells() {
         List<Arguments> cells = new ArrayList<>();
@@ -92,7 +92,7 @@ class CorruptionTest {
             if (node <= nodes) {
                 part.harm(data(now, node), node, harm);
                 boolean believed = part != Part.INDEX || backend.equals("lmdb");
-                assertEquals(believed ? 1 : 0, Run.of("verify", data(now, node)).code(), "what is noticed before");
+                assertEquals(believed ? 1 : 0, Run.of("verify", data(now, node)).code(), "exit code of verify before the restart");
             }
         }
         try (Cluster cluster = new Cluster(now, backend, past.addresses)) {
@@ -118,7 +118,7 @@ class CorruptionTest {
         return past;
     }
 
-    /** Two snapshots, the log of both, and much behind them. */
+    /** Runs a cluster until it has two snapshots and many later log entries, and stops it. */
     private static Past live(Path directory, String backend) throws Exception {
         List<String> addresses = Stream.generate(() -> "127.0.0.1:" + Ports.free())
                 .distinct()
@@ -159,7 +159,7 @@ class CorruptionTest {
         });
     }
 
-    /** Three nodes in this process. */
+    /** A cluster of three nodes in the test's process. */
     private static final class Cluster implements AutoCloseable {
         private final Path directory;
         private final List<Node> nodes = new ArrayList<>();
@@ -181,7 +181,7 @@ class CorruptionTest {
             }
         }
 
-        /** The one that leads, when it has answered. */
+        /** Waits for a leader and returns it. */
         private Node leader() throws Exception {
             long deadline = System.nanoTime() + PATIENCE;
             while (true) {
@@ -192,7 +192,7 @@ class CorruptionTest {
                 }
                 assertTrue(
                         System.nanoTime() < deadline,
-                        () -> "nobody leads: "
+                        () -> "no leader: "
                                 + nodes.stream().map(Node::status).toList());
                 Thread.sleep(10);
             }
@@ -219,13 +219,13 @@ class CorruptionTest {
             }
         }
 
-        /** Everybody has applied all that there is, and lacks nothing. */
+        /** Waits until every node has applied the leader's whole log and has no salvaged tail left. */
         void awaitWhole() throws Exception {
             long deadline = System.nanoTime() + PATIENCE;
             while (!isWhole(leader().status().lastIndex())) {
                 assertTrue(
                         System.nanoTime() < deadline,
-                        () -> "somebody lacks something: "
+                        () -> "a node has not recovered: "
                                 + nodes.stream().map(Node::status).toList());
                 Thread.sleep(10);
             }

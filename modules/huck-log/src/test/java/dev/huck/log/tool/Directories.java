@@ -18,13 +18,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Directories of nodes that have run, what they hold, and what can happen to them. */
+/** Test helpers that create node directories by running a node, and that inspect and damage those directories. */
 final class Directories {
     private static final long PATIENCE = TimeUnit.SECONDS.toNanos(60);
 
     private Directories() {}
 
-    /** What a test does with a node that runs. */
+    /** An action that a test performs on a running node. */
     interface Use {
         void of(Node node) throws Exception;
     }
@@ -34,8 +34,8 @@ final class Directories {
     }
 
     /**
-     * For a node that stays alone. It leads in term 2 however long the disk takes to sync its vote: after an election
-     * timeout it would begin another term.
+     * Returns options for a single node with a long election timeout. The node then becomes leader in term 2 however
+     * long the disk takes to sync its vote.
      */
     static Options.Builder alone(Path directory, String backend) {
         return options(directory, backend)
@@ -43,7 +43,7 @@ final class Directories {
                 .electionTimeoutMax(Duration.ofSeconds(61));
     }
 
-    /** Runs a node of its own cluster, and stops it. */
+    /** Starts a single-node cluster, runs an action on the node, and stops it. */
     static void run(Path directory, String backend, Use use) throws Exception {
         run(alone(directory, backend).build(), use);
     }
@@ -60,7 +60,7 @@ final class Directories {
         }
     }
 
-    /** Asks until somebody leads. */
+    /** Sends a command, and retries until there is a leader that executes it. */
     static Result ask(Node node, String name, Object... arguments) throws Exception {
         long deadline = System.nanoTime() + PATIENCE;
         Result answer =
@@ -73,7 +73,7 @@ final class Directories {
         return answer.orThrow();
     }
 
-    /** Takes a snapshot, as soon as the node knows that there is something new. */
+    /** Takes a snapshot that covers the node's whole log, retrying until all entries are applied. */
     static void snapshot(Node node) throws Exception {
         long last = node.status().lastIndex();
         long deadline = System.nanoTime() + PATIENCE;
@@ -82,12 +82,12 @@ final class Directories {
             try {
                 node.snapshot().toCompletableFuture().get();
             } catch (ExecutionException e) {
-                Thread.sleep(10); // not applied yet
+                Thread.sleep(10); // The entries are not applied yet.
             }
         }
     }
 
-    /** All files with their content's hash and the times at which they were changed. */
+    /** Returns the modification time and content hash of every file in a directory. */
     static Map<String, String> state(Path directory) throws IOException {
         Map<String, String> state = new TreeMap<>();
         try (Stream<Path> files = Files.walk(directory)) {
@@ -102,7 +102,7 @@ final class Directories {
         return state;
     }
 
-    /** Flips a bit of a word in every file of the log that has it, wherever a copy of it is. */
+    /** Flips a bit in every copy of a word in the log's files. */
     static void damage(Path directory, String word) throws IOException {
         byte[] mark = word.getBytes(StandardCharsets.US_ASCII);
         int found = 0;
@@ -131,7 +131,7 @@ final class Directories {
         return -1;
     }
 
-    /** Flips a bit. */
+    /** Flips the lowest bit of the byte at a file offset. */
     static void flip(Path file, long at) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         bytes[(int) at] ^= 1;

@@ -2,23 +2,23 @@ package dev.huck.log.tool;
 
 import java.util.Arrays;
 
-/** What a disk does to a part of a file that was written well. */
+/** The ways in which a disk can corrupt a range of a file. */
 enum Harm {
-    /** A bit of it is another one. */
+    /** One bit of the range is flipped. */
     FLIPPED {
         @Override
         void happenTo(byte[] file, int from, int to) {
             file[from] ^= 1;
         }
     },
-    /** Only its first half was ever written. */
+    /** Only the first half of the range was written. */
     TORN {
         @Override
         void happenTo(byte[] file, int from, int to) {
             Arrays.fill(file, from + (to - from) / 2, to, (byte) 0);
         }
     },
-    /** The page that it begins in was never written. */
+    /** The page in which the range begins was never written. */
     LOST {
         @Override
         void happenTo(byte[] file, int from, int to) {
@@ -26,7 +26,7 @@ enum Harm {
             Arrays.fill(file, page, Math.min(page + PAGE, file.length), (byte) 0);
         }
     },
-    /** What belongs into another page was written over the one that it begins in. */
+    /** The page in which the range begins was overwritten with another page's content. */
     MISDIRECTED {
         @Override
         void happenTo(byte[] file, int from, int to) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code info}, {@code verify} and {@code dump}. */
+/** Tests the read-only subcommands: {@code info}, {@code verify} and {@code dump}. */
 class LookingTest {
     @TempDir
     private Path folder;
@@ -48,7 +48,7 @@ class LookingTest {
     void aCheckEndsWithOneLineThatSaysWhatTheLogHolds(String backend) throws Exception {
         Directories.run(data(), backend, node -> Directories.add(node, "one", "two"));
         Run verify = Run.of("verify", data());
-        // The configuration, the entry that opened the term, and two commands.
+        // The log holds the configuration, the leader's no-op entry, and two commands.
         assertEquals(List.of("entries=4 first=1 last=4 term=2 corrupt=0"), verify.lines());
     }
 
@@ -133,7 +133,7 @@ class LookingTest {
                         .matches("log: it starts after entry [1-9], but the newest intact snapshot covers nothing"),
                 both.out());
         assertTrue(both.lastLine().endsWith("corrupt=3"), both.out());
-        // What the log holds is of no use without what was before it.
+        // The log's entries are useless without a snapshot of the earlier state.
         Run forced = Run.of("force-config", "--yes", data());
         assertEquals(1, forced.code(), forced.out());
         assertTrue(forced.err().contains("there is no data to continue from"), forced.err());

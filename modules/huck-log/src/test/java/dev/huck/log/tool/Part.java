@@ -10,23 +10,23 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What of a node's directory can be damaged, and where it is. */
+/** The parts of a node's directory that tests corrupt, and how each part is located. */
 enum Part {
-    /** An entry that is committed, with others behind it. */
+    /** A committed entry in the middle of the log. */
     ENTRY {
         @Override
         void harm(Path data, int node, Harm harm) throws IOException {
             harmWord(data, word("entry", node), harm);
         }
     },
-    /** One of the last entries. */
+    /** One of the log's last entries. */
     TAIL {
         @Override
         void harm(Path data, int node, Harm harm) throws IOException {
             harmWord(data, word("tail", node), harm);
         }
     },
-    /** One copy of the file that says who the node is, and how it voted. */
+    /** One copy of the node's identity, term and vote in the node file. */
     HARD_STATE {
         @Override
         void harm(Path data, int node, Harm harm) throws IOException {
@@ -45,10 +45,7 @@ enum Part {
             });
         }
     },
-    /**
-     * What leads to the entries: LMDB's inner pages, or what Chronicle writes at the beginning of its files. Nothing does in
-     * segments, but a file says up to where they were synced.
-     */
+    /** The store's metadata: LMDB's branch pages, Chronicle's file headers, or the sync marker of the segment store. */
     INDEX {
         @Override
         void harm(Path data, int node, Harm harm) throws IOException {
@@ -74,19 +71,19 @@ enum Part {
     private static final int LMDB_BRANCH = 1;
     private static final int LMDB_HEADER = 16;
 
-    /** Longer than a page, so that a page of it is nobody else's. */
+    /** A word spans several pages, so that corrupting one of its pages affects no other entry. */
     private static final int WORD_BYTES = 3 * Harm.PAGE;
 
-    /** Damages a part of a stopped node's directory; on each node another one. */
+    /** Corrupts this part of a stopped node's directory, at a different position for each node. */
     abstract void harm(Path data, int node, Harm harm) throws IOException;
 
-    /** A long word that is found again on disk. */
+    /** Returns a long word with a unique prefix, by which it can be found in the files. */
     static String word(String name, int node) {
         String mark = name + "-of-node-" + node + "-";
         return mark + "x".repeat(WORD_BYTES - mark.length());
     }
 
-    /** Wherever a copy of it is. */
+    /** Corrupts every copy of a word in the log's files. */
     private static void harmWord(Path data, String word, Harm harm) throws IOException {
         byte[] mark = word.substring(0, word.indexOf('x')).getBytes(StandardCharsets.US_ASCII);
         int[] found = {0};
@@ -115,7 +112,7 @@ enum Part {
         }
     }
 
-    /** The files below a folder whose names end in one of these, sorted. */
+    /** Returns the sorted files below a folder whose names have one of the given suffixes. */
     private static List<Path> files(Path folder, String... ends) throws IOException {
         try (Stream<Path> files = Files.walk(folder)) {
             return files.filter(Files::isRegularFile)

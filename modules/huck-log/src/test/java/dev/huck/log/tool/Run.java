@@ -8,11 +8,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * What became of a command.
+ * The result of running {@code huck-log} in the test's process.
  *
- * @param code its exit code
- * @param out what it printed
- * @param err what it complained of
+ * @param code the exit code
+ * @param out the text on standard output
+ * @param err the text on standard error
  */
 record Run(int code, String out, String err) {
 
@@ -20,7 +20,7 @@ record Run(int code, String out, String err) {
         return typing("", arguments);
     }
 
-    /** With somebody who types. */
+    /** Runs {@code huck-log} with the given text on standard input. */
     static Run typing(String typed, Object... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();

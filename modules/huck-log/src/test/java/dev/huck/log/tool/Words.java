@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keeps words in the order in which they came. */
+/** A state machine for tests that stores words in the order in which they were added. */
 final class Words implements Machine {
     private final List<String> words = new ArrayList<>();
 

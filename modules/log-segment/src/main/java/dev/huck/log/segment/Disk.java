@@ -6,13 +6,13 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Disk operations, so that a test can make them fail or look at the files. */
+/** The disk operations of the segment store. Tests override them to inject failures or to inspect the files. */
 interface Disk {
-    /** The operating system's. */
+    /** The implementation that uses the real file system. */
     Disk REAL = new Disk() {};
 
     /**
-     * Writes at the file pointer.
+     * Writes bytes at the file's current position.
      *
      * @param synced whether the file was opened so that each write is on disk when it returns
      */
@@ -25,7 +25,7 @@ interface Disk {
         file.getFD().sync();
     }
 
-    /** Makes the names in a directory survive a power failure. */
+    /** Syncs a directory, so that its file names survive a power failure. */
     default void syncDirectory(Path directory) throws IOException {
         LogDirectory.sync(directory);
     }

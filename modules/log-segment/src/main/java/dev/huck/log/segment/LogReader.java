@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A read of the log as it was when the read began. */
+/** Performs one read of the log as it was when the read began. */
 final class LogReader implements Closeable {
     private final LogView log;
 
@@ -22,7 +22,7 @@ final class LogReader implements Closeable {
     /** Why the first unreadable entry could not be read. */
     private @Nullable String damage;
 
-    /** The entries were dropped after the read began, and their file is used for others. */
+    /** The segment was removed from the log after the read began, and its file may have been reused. */
     private static final class Dropped extends IOException {
         private static final long serialVersionUID = 1;
     }
@@ -31,7 +31,10 @@ final class LogReader implements Closeable {
         this.log = log;
     }
 
-    /** As {@link dev.huck.raft.api.spi.LogStore#read}. Ends early if the entries were dropped meanwhile. */
+    /**
+     * Implements {@link dev.huck.raft.api.spi.LogStore#read}. The read ends early if its entries were removed
+     * meanwhile.
+     */
     long read(long from, Predicate<LogEntry> sink) throws IOException {
         long next = from;
         boolean more = from > log.base().index();
@@ -42,15 +45,15 @@ final class LogReader implements Closeable {
                 more = sink.test(entry);
             }
         } catch (Dropped e) {
-            // ends early
+            // The remaining entries were truncated or compacted, so the read ends early.
         }
         return next - from;
     }
 
     /**
-     * The position of an entry, whose payload may be damaged.
+     * Returns the index and term of an entry, even if its payload is damaged.
      *
-     * @throws CorruptLogException if its term is lost
+     * @throws CorruptLogException if the entry's term is lost
      */
     LogPosition position(long index) throws IOException {
         Record found = head(index);
@@ -62,7 +65,9 @@ final class LogReader implements Closeable {
         return new LogPosition(index, found.term());
     }
 
-    /** @throws CorruptLogException if it is damaged; names all such entries in a row */
+    /**
+     * @throws CorruptLogException if the entry is damaged; the exception covers all consecutive damaged entries
+     */
     private LogEntry entry(long index) throws IOException {
         damage = null;
         long next = index;
@@ -86,7 +91,7 @@ final class LogReader implements Closeable {
         return new CorruptLogException(those + " damaged or lost: " + damage, from, through);
     }
 
-    /** The first record at or after an index; null if there is none. */
+    /** Returns the first intact record header at or after an index, or null if there is none. */
     private @Nullable Record head(long from) throws IOException {
         for (Segment segment : log.from(from)) {
             if (segment != opened && !open(segment, from)) {
@@ -117,13 +122,13 @@ final class LogReader implements Closeable {
         } catch (FileNotFoundException e) {
             note(segment, segment + " can't be opened: " + e.getMessage());
             if (!Files.notExists(segment.file())) {
-                throw e; // The file exists: there are too many open files, or a permission is missing.
+                throw e; // The file exists, so this is not damage: there are too many open files, or a permission is missing.
             }
             return false;
         }
     }
 
-    /** Something is not where it should be. */
+    /** Remembers the first damage found, unless the segment was retired, which explains the missing data. */
     private void note(Segment segment, String problem) throws Dropped {
         if (segment.isRetired()) {
             throw new Dropped();

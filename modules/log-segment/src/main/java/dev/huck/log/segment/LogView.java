@@ -7,11 +7,11 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * An immutable view of the log between two changes. Readers keep using theirs while the log changes.
+ * An immutable view of the log between two changes. A reader keeps using its view while the log changes.
  *
- * @param base the base
- * @param last the last entry, or the base
- * @param segments the segments with these entries, and the one being written, by their first entry
+ * @param base the position just before the log's first entry
+ * @param last the position of the last entry, or the base if the log is empty
+ * @param segments the segments that hold the entries, and the segment being written, by the index of their first entry
  */
 record LogView(LogPosition base, LogPosition last, NavigableMap<Long, Segment> segments) {
     static final LogView EMPTY = new LogView(LogPosition.START, LogPosition.START, Collections.emptyNavigableMap());
@@ -20,29 +20,29 @@ record LogView(LogPosition base, LogPosition last, NavigableMap<Long, Segment> s
         return new LogView(base, newLast, segments);
     }
 
-    /** The number of the newest segment; 0 for none. */
+    /** Returns the number of the newest segment, or 0 if there is none. */
     static long newest(NavigableMap<Long, Segment> segments) {
         return segments.isEmpty() ? 0 : segments.lastEntry().getValue().number();
     }
 
-    /** Whether there is a segment for each entry. */
+    /** Whether the segments cover every entry of the log. */
     boolean isWhole() {
         return segments.isEmpty() || segments.firstKey() <= base.index() + 1;
     }
 
-    /** The segments with entries at or after an index, in order. */
+    /** Returns the segments with entries at or after an index, in order. */
     Collection<Segment> from(long index) {
         Long first = segments.floorKey(index);
         return (first == null ? segments : segments.tailMap(first, true)).values();
     }
 
-    /** The last entry that belongs to a segment. */
+    /** Returns the index of the last live entry in a segment. */
     long end(Segment segment) {
         Long next = segments.higherKey(segment.first());
         return next == null ? last.index() : next - 1;
     }
 
-    /** The segments that still hold entries between other bounds. */
+    /** Returns the segments that still hold entries once the log has the given new bounds. */
     NavigableMap<Long, Segment> between(LogPosition newBase, LogPosition newLast) {
         NavigableMap<Long, Segment> left = new TreeMap<>(segments);
         left.values()

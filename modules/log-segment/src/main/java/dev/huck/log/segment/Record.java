@@ -5,8 +5,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The header of an entry's record, big-endian. It has its own checksum, so a damaged payload still reveals which entry it
- * was:
+ * The header of an entry's record, big-endian. The header has its own checksum, so the entry of a damaged payload can
+ * still be identified:
  *
  * <pre>
  *  0  CRC32C over the record's offset in its file, and the rest of the header
@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
  * <p>The checksum covers the offset and the key, so a record is valid only where it was written. Leftovers of an earlier use
  * of the file, misdirected writes and the contents of payloads are never mistaken for records.
  *
- * @param synced an offset
- * @param length of the payload in bytes
- * @param checksum of the payload
+ * @param synced the offset up to which the segment was synced when this record was written
+ * @param length the payload's length in bytes
+ * @param checksum the CRC32C of the payload
  */
 record Record(long index, long term, int synced, int length, int checksum) {
-    /** Bytes before the payload. */
+    /** The size of the header, which precedes the payload. */
     static final int HEAD_BYTES = 36;
 
-    /** Records begin at multiples of this. */
+    /** Records begin at offsets that are multiples of this number of bytes. */
     static final int ALIGNMENT = 4;
 
     /** The size of a record with a payload of this length. */
@@ -42,7 +42,7 @@ record Record(long index, long term, int synced, int length, int checksum) {
         return bytes(length);
     }
 
-    /** Encodes the header. */
+    /** Encodes this header for the given segment key and file offset. */
     byte[] encode(int key, long offset) {
         byte[] head = new byte[HEAD_BYTES];
         ByteBuffer target = ByteBuffer.wrap(head)
@@ -57,7 +57,7 @@ record Record(long index, long term, int synced, int length, int checksum) {
         return head;
     }
 
-    /** Decodes a header; null if it is damaged or not a header. */
+    /** Decodes a header, or returns null if the bytes are not an intact header. */
     static @Nullable Record decode(int key, long offset, byte[] bytes, int at) {
         ByteBuffer source = ByteBuffer.wrap(bytes, at, HEAD_BYTES);
         int recorded = source.getInt();

@@ -15,17 +15,17 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Finds out what a log contains, without changing it. The newest segment's name records where the log begins and what
- * comes before that segment. Only the newest segment can have been written to when the process died or the power
- * failed, so only it is read.
+ * Reconstructs the state of a log without changing any file. The newest segment's name records where the log begins and
+ * which segment precedes it. Only the newest segment can end in a torn write, so no other segment is read.
  *
- * @param log the log
- * @param end of the valid data in the newest segment; the file's length if some of it is damaged
+ * @param log the recovered state of the log
+ * @param end the offset at which the newest segment is to be truncated; {@code Long.MAX_VALUE} if it contains damage,
+ *     which is kept
  */
 record Recovery(LogView log, long end) {
 
     /**
-     * Examines a log.
+     * Recovers the log in a directory.
      *
      * @throws CorruptLogException if it is uncertain where the log begins or ends
      */
@@ -47,7 +47,10 @@ record Recovery(LogView log, long end) {
         return read(newest, newest.number() == mark.number() ? mark : Word.NONE, log);
     }
 
-    /** The segments of the log. If one is missing, everything before it is lost too. */
+    /**
+     * Follows the links from the newest segment to its predecessors. If a segment is missing, all earlier segments are
+     * lost too.
+     */
     private static NavigableMap<Long, Segment> chain(List<Segment> segments, Segment newest) {
         Map<Long, Segment> byNumber = segments.stream().collect(Collectors.toMap(Segment::number, Function.identity()));
         NavigableMap<Long, Segment> chain = new TreeMap<>();
@@ -63,8 +66,8 @@ record Recovery(LogView log, long end) {
     /**
      * Reads the newest segment up to its end.
      *
-     * @param mark NONE if it refers to an older one
-     * @param log without the entries in this segment
+     * @param mark the sync marker's content, or NONE if the marker refers to an older segment
+     * @param log the log's state without the entries in the newest segment
      */
     private static Recovery read(Segment newest, Word mark, LogView log) throws IOException {
         try (SegmentReader reader =
@@ -87,7 +90,7 @@ record Recovery(LogView log, long end) {
             }
             for (Recovery each : torn) {
                 if (each.end >= synced) {
-                    return each; // What follows was being written, and is not in order.
+                    return each; // The data from this offset on is a torn write.
                 }
             }
             boolean isShort = end < mark.offset();

@@ -11,40 +11,39 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A file of the log. Its name records the bounds of the log when the segment was started. Truncation, compaction and
- * reset therefore create a new name in the directory, which either exists or does not, and which no damaged sector can
- * affect.
+ * One file of the log. Its name records the log's bounds when the segment was started. Truncation, compaction and reset
+ * therefore only create a new file name, which is atomic and can't be undone by a damaged sector.
  *
- * <p>Entries in earlier segments from {@link Name#first} on are no longer part of the log.
+ * <p>Entries in earlier segments with an index of {@link Name#first} or higher are not part of the log.
  */
 final class Segment {
-    /** Distance between the offsets that are remembered; a search starts at one of them. */
+    /** The minimum distance between two offsets in the sparse index. */
     private static final int BYTES_BETWEEN_MARKS = 64 << 10;
 
     private final Path file;
     private final Name name;
 
-    /** The offsets of some records, by the index of their entry. */
+    /** A sparse index from log index to file offset. A search for an entry starts at one of these offsets. */
     private final ConcurrentNavigableMap<Long, Long> marks = new ConcurrentSkipListMap<>(Map.of(0L, 0L));
 
     private volatile long lastMark;
     private volatile boolean retired;
 
     /**
-     * The information in a file's name.
+     * The fields that are encoded in a segment's file name.
      *
-     * @param number higher than that of any earlier segment
-     * @param before number of the segment with the entries before the first; 0 if there are none
-     * @param first index of the first entry to be written here
-     * @param termBefore term of the previous entry, or of the base
-     * @param base of the log
-     * @param key a random number for this use of the file. It invalidates records of earlier uses, and clients who
-     *     don't know it can't forge a record
+     * @param number the segment's number, higher than that of any earlier segment
+     * @param before the number of the segment that holds the preceding entries; 0 if there are none
+     * @param first the index of the first entry to be written to this segment
+     * @param termBefore the term of the preceding entry, or of the base
+     * @param base the position just before the log's first entry
+     * @param key a random number for this use of the file. It invalidates the records of earlier uses, and keeps
+     *     clients from forging records
      */
     record Name(long number, long before, long first, long termBefore, LogPosition base, int key) {
         private static final Pattern FORM = Pattern.compile("(\\d{1,18}-){2}(\\d{1,19}-){4}\\p{XDigit}{8}\\.log1");
 
-        /** Parses a name; null if it is not a segment's. */
+        /** Parses a file name, or returns null if it is not the name of a segment. */
         static @Nullable Name parse(String file) {
             if (!FORM.matcher(file).matches()) {
                 return null;
@@ -85,22 +84,22 @@ final class Segment {
         return name.number();
     }
 
-    /** The first entry in this segment, if it has any. */
+    /** Returns the index at which this segment's entries start. */
     long first() {
         return name.first();
     }
 
-    /** The log no longer needs this segment: its file may be deleted or reused from now on. */
+    /** Marks the segment as removed from the log. Its file may then be deleted or reused. */
     void retire() {
         retired = true;
     }
 
-    /** Readers of an old view check this when something is not where it should be. */
+    /** Whether the segment was removed from the log. A reader with an old view checks this before it reports damage. */
     boolean isRetired() {
         return retired;
     }
 
-    /** Remembers a record's offset, unless one nearby is known. */
+    /** Adds a record's offset to the sparse index, unless a nearby offset is already there. */
     void passed(long index, long offset) {
         if (offset >= lastMark + BYTES_BETWEEN_MARKS) {
             lastMark = offset;
@@ -108,7 +107,7 @@ final class Segment {
         }
     }
 
-    /** Where to start searching for an entry. */
+    /** Returns the file offset at which the search for an entry starts. */
     long offsetBefore(long index) {
         return marks.floorEntry(index).getValue();
     }

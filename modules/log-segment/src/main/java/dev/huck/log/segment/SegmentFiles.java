@@ -18,19 +18,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files in a log's directory. A file whose entries are all gone is renamed and reused, because its blocks are
- * allocated. If there is none, a new file is filled with zeros in the background before it is needed.
+ * Creates, reuses and deletes the segment files of a log. A file without live entries is renamed and reused, because
+ * its blocks are already allocated. If there is no such file, a new file is filled with zeros in the background before
+ * it is needed.
  */
 final class SegmentFiles implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentFiles.class);
 
-    /** The file being filled in the background, before it gets a segment's name. */
+    /** The name of a file that is preallocated in the background, until it becomes a segment. */
     private static final String SPARE = "spare";
 
-    /** How many files without live entries are kept, as they will be needed soon. */
+    /** How many files without live entries are kept for reuse. */
     static final int MOST_SPARE = 4;
 
-    /** Nothing is filled in advance when less than this many segments would fit on the disk. */
+    /** No file is preallocated when fewer than this many segments would fit on the disk. */
     private static final int LEAST_ROOM = 8;
 
     final Path directory;
@@ -51,7 +52,7 @@ final class SegmentFiles implements Closeable {
         this.background = background;
     }
 
-    /** The segments in a directory, by number. */
+    /** Lists the segments in a directory, ordered by number. */
     static List<Segment> list(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
@@ -66,7 +67,8 @@ final class SegmentFiles implements Closeable {
     }
 
     /**
-     * Creates a segment's file. When this returns, its name is on disk, and with it the bounds that the name records.
+     * Creates a segment's file, from a spare file if possible. On return the file's name, which records the log's
+     * bounds, is durable.
      */
     Segment begin(Segment.Name name) throws IOException {
         Segment segment = new Segment(directory, name);
@@ -78,14 +80,14 @@ final class SegmentFiles implements Closeable {
         }
         disk.syncDirectory(directory);
         if (filling != null && filling.isCompletedExceptionally()) {
-            filling = null; // Not retried earlier: space may be short, and the log needs what is left.
+            filling = null; // A failed preallocation is retried only now, as disk space may be short.
         }
         return segment;
     }
 
     /**
-     * Takes back a segment without live entries. Call this once the change that made it obsolete is on disk. A file that was
-     * cut off, or never grew to its full length, is not worth reusing.
+     * Keeps the file of an obsolete segment for reuse, or deletes the file if it is shorter than a full segment. Call
+     * this only after the change that made the segment obsolete is durable.
      */
     void retire(Segment segment) {
         segment.retire();
@@ -96,9 +98,12 @@ final class SegmentFiles implements Closeable {
         }
     }
 
-    /** Takes back what a log doesn't need when it is first changed, and the file that a process was filling when it died. */
+    /**
+     * Retires all segments that the log does not use, and adopts a spare file that an earlier process left. Called
+     * before the first change.
+     */
     void retireAllBut(LogView log) throws IOException {
-        // If a segment is missing, those before it are kept: somebody may find it.
+        // If a segment is missing, the earlier segments are kept, because an operator may restore the missing file.
         long from = log.isWhole() ? 0 : log.segments().firstEntry().getValue().number();
         for (Segment each : list(directory)) {
             boolean isUsed = log.segments().values().stream().anyMatch(used -> used.number() == each.number());
@@ -112,7 +117,7 @@ final class SegmentFiles implements Closeable {
         }
     }
 
-    /** Whether a file is available that is already filled. */
+    /** Whether a preallocated file is available for the next segment. */
     boolean hasSpare() {
         if (filling != null && filling.isDone() && !filling.isCompletedExceptionally()) {
             free.add(filling.join());
@@ -121,7 +126,9 @@ final class SegmentFiles implements Closeable {
         return !free.isEmpty();
     }
 
-    /** Starts to fill a file if none is available, and the log does not need the space itself. */
+    /**
+     * Starts to preallocate a file in the background, if no spare file is available and the disk has enough free space.
+     */
     void prepareSpare() {
         if (!hasSpare() && filling == null && directory.toFile().getUsableSpace() >= (long) LEAST_ROOM * segmentBytes) {
             filling = CompletableFuture.supplyAsync(this::fill, background);
@@ -138,7 +145,7 @@ final class SegmentFiles implements Closeable {
             disk.sync(spare, file);
             return spare;
         } catch (IOException e) {
-            LOG.debug("{} can't be preallocated: {}", spare, e.toString()); // The node reports a full disk.
+            LOG.debug("{} can't be preallocated: {}", spare, e.toString()); // The node itself reports a full disk.
             delete(spare);
             throw new IllegalStateException(e);
         }
@@ -151,7 +158,7 @@ final class SegmentFiles implements Closeable {
         }
     }
 
-    /** A file that can't be deleted only takes space. */
+    /** Deletes a file. A failure is only logged, because the file merely wastes space. */
     private void delete(Path file) {
         try {
             disk.delete(file);
@@ -160,7 +167,7 @@ final class SegmentFiles implements Closeable {
         }
     }
 
-    /** Waits until no more data is being written. */
+    /** Stops the background preallocation and waits for it to end. */
     @Override
     public void close() {
         closed = true;

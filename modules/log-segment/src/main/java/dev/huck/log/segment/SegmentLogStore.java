@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log in segments. Entries are appended to the newest one. The bounds of the log are changed by starting another
- * segment, whose name records them.
+ * A log store in segment files. Entries are appended to the newest segment. The log's bounds are changed by starting a
+ * new segment, whose file name records them.
  */
 final class SegmentLogStore extends AbstractLogStore {
     private final SegmentFiles files;
@@ -26,7 +26,7 @@ final class SegmentLogStore extends AbstractLogStore {
     private final boolean syncsEachWrite;
     private final SecureRandom random = new SecureRandom();
 
-    /** What was found when the log was opened; null once it has been synced. */
+    /** The result of recovery; null once the recovered data has been synced. */
     private @Nullable Recovery found;
 
     private @Nullable SegmentWriter writer;
@@ -45,8 +45,8 @@ final class SegmentLogStore extends AbstractLogStore {
     /**
      * Opens or creates a log.
      *
-     * @param segmentBytes size after which a new segment is started
-     * @param background fills files in advance
+     * @param segmentBytes the size at which a new segment is started
+     * @param background the executor that preallocates segment files
      */
     static SegmentLogStore open(Path directory, Durability durability, int segmentBytes, Disk disk, Executor background)
             throws IOException {
@@ -87,7 +87,10 @@ final class SegmentLogStore extends AbstractLogStore {
         });
     }
 
-    /** The segment for the next record: a new one if this one is full, or if a filled file is available. */
+    /**
+     * Returns the writer for the next record. Starts a new segment if the current segment is full, or if it would have
+     * to grow and a preallocated file is available.
+     */
     private SegmentWriter writerFor(long bytes, LogPosition last) throws IOException {
         SegmentWriter current = writer;
         if (current != null && current.end() > 0 && !current.hasRoom(bytes)) {
@@ -97,7 +100,7 @@ final class SegmentLogStore extends AbstractLogStore {
             }
         }
         if (current == null) {
-            current = begin(base(), last, last()); // Readers see an append as a whole.
+            current = begin(base(), last, last()); // Readers never see a partial append.
         }
         current.makeRoom(bytes);
         return current;
@@ -125,7 +128,7 @@ final class SegmentLogStore extends AbstractLogStore {
         }
     }
 
-    /** Drops everything outside these bounds. */
+    /** Removes all entries outside these bounds. */
     private void keep(LogPosition base, LogPosition last) throws IOException {
         change(() -> begin(base, last, last));
     }
@@ -136,7 +139,7 @@ final class SegmentLogStore extends AbstractLogStore {
     }
 
     /**
-     * Starts another segment after the last entry to keep.
+     * Starts a new segment after the last entry to keep.
      *
      * @param shown the last entry that readers see
      */
@@ -152,11 +155,11 @@ final class SegmentLogStore extends AbstractLogStore {
         long number = LogView.newest(old.segments()) + 1;
         long follows = LogView.newest(left);
         if (follows == 0 && last.index() > base.index()) {
-            follows = old.segments().firstEntry().getValue().name().before(); // It is missing, and may come back.
+            follows = old.segments().firstEntry().getValue().name().before(); // That segment is missing, and may be restored.
         }
         Segment segment =
                 files.begin(new Segment.Name(number, follows, last.index() + 1, last.term(), base, random.nextInt()));
-        mark.write(number, 0, last); // If this file is lost, that is noticed.
+        mark.write(number, 0, last); // Lets recovery notice if the new segment's file is lost.
         writer = new SegmentWriter(segment, files, syncsEachWrite);
         left.put(segment.first(), segment);
         log = new LogView(base, shown, left);
@@ -171,8 +174,9 @@ final class SegmentLogStore extends AbstractLogStore {
     }
 
     /**
-     * Syncs what was found when the log was opened, once. Opening does not do this, because a failed sync must be
-     * final: a failed opening is retried, and the next one would be told that all is well.
+     * Syncs the data that existed when the log was opened, unless that is already done. Opening does not sync, because
+     * a failed sync must be permanent: a failed open would be retried, and the operating system could then falsely
+     * report success.
      */
     private void vouch() throws IOException {
         if (found == null) {
@@ -196,7 +200,7 @@ final class SegmentLogStore extends AbstractLogStore {
     protected void doSync() throws IOException {
         change(() -> {
             if (writer == null && !log.segments().isEmpty()) {
-                begin(base(), last(), last()); // Its name asserts that everything before it is synced.
+                begin(base(), last(), last()); // The new segment's name implies that all earlier segments are synced.
             }
             vouch();
             if (writer != null && !syncsEachWrite) {

@@ -8,12 +8,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Opens logs that are stored in segments. Needs no JVM flags and no native code. */
+/** Opens logs that are stored in segment files. This is the default store; it needs no JVM flags and no native code. */
 public final class SegmentLogStoreProvider implements LogStoreProvider {
     private static final String SEGMENT_BYTES = "huck.log.segment.bytes";
     private static final int DEFAULT_SEGMENT_BYTES = 16 << 20;
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by {@link java.util.ServiceLoader}. */
     public SegmentLogStoreProvider() {}
 
     @Override
@@ -26,7 +26,9 @@ public final class SegmentLogStoreProvider implements LogStoreProvider {
         return true;
     }
 
-    /** A segment or the sync mark is enough: a log whose segments are gone must be reported, not created again. */
+    /**
+     * The sync marker alone counts as a log: missing segments must be reported as damage, not replaced by an empty log.
+     */
     @Override
     public boolean existsIn(Path directory) {
         try {

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the records of a segment. If no record follows the previous one, it searches for the next. */
+/**
+ * Reads the records of a segment. If no intact record directly follows the previous record, the reader searches for the
+ * next one.
+ */
 final class SegmentReader implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentReader.class);
     private static final int SECTOR = 4096;
@@ -23,7 +26,7 @@ final class SegmentReader implements Closeable {
     private final Segment segment;
     private final RandomAccessFile file;
 
-    // The part of the file that was read last.
+    // A buffer with the part of the file that was read last.
     private byte[] window = new byte[WINDOW];
     private long windowStart;
     private int windowLength;
@@ -36,9 +39,9 @@ final class SegmentReader implements Closeable {
     private long next;
 
     /**
-     * Creates a reader that closes the segment's file.
+     * Creates a reader that takes ownership of the segment's open file.
      *
-     * @param from offset of a record, or between two records
+     * @param from the offset at which the search for the first record starts
      */
     SegmentReader(Segment segment, RandomAccessFile file, long from) {
         this.segment = segment;
@@ -46,7 +49,7 @@ final class SegmentReader implements Closeable {
         this.next = from;
     }
 
-    /** Reads the next intact header; null if there is none. */
+    /** Returns the next intact record header, or null if there is none. */
     @Nullable
     Record next() throws IOException {
         expected = next;
@@ -63,7 +66,7 @@ final class SegmentReader implements Closeable {
         return null;
     }
 
-    /** The payload of the record read last; null if it is damaged. */
+    /** Returns the payload of the record read last, or null if the payload is damaged. */
     byte @Nullable [] payload(Record last) throws IOException {
         long start = offset + Record.HEAD_BYTES;
         if (!load(start, last.length())) {
@@ -74,7 +77,7 @@ final class SegmentReader implements Closeable {
             return null;
         }
         if (at == 0 && window.length == last.length()) {
-            byte[] payload = window; // A large payload is not copied, and the next window is small again.
+            byte[] payload = window; // A large payload takes over the window's array, which avoids a copy.
             window = new byte[WINDOW];
             windowLength = 0;
             return payload;
@@ -87,28 +90,28 @@ final class SegmentReader implements Closeable {
         return offset;
     }
 
-    /** Where the next record should begin. */
+    /** Returns the offset at which the next record should begin. */
     long end() {
         return next;
     }
 
-    /** Describes the place before the last record read where a record is missing. */
+    /** Describes, for an error message, the offset at which a record was expected but not found. */
     String gap() {
         return segment + ", offset " + expected + ": no intact record found";
     }
 
-    /** Describes a damaged payload. */
+    /** Describes a damaged payload for an error message. */
     String damage(Record last) {
         return segment + ", offset " + offset + ": payload checksum mismatch, expected "
                 + HexFormat.of().toHexDigits(last.checksum());
     }
 
-    /** Whether the disk could not read something between two offsets. */
+    /** Whether the disk failed to read a sector between two offsets. */
     boolean isUnreadable(long from, long to) {
         return LongStream.rangeClosed(from / SECTOR, to / SECTOR).anyMatch(unreadable::contains);
     }
 
-    /** Reads until the window holds this many bytes from a position on; false if the file ends before that. */
+    /** Loads a range of the file into the window. Returns false if the file is too short. */
     private boolean load(long position, int count) throws IOException {
         if (position >= windowStart && position + count <= windowStart + windowLength) {
             return true;
@@ -137,7 +140,7 @@ final class SegmentReader implements Closeable {
         for (int attempt = 1; ; attempt++) {
             try {
                 file.seek(position);
-                // Java takes as much memory outside of the heap as is read at once.
+                // Reads are limited because the JDK allocates an off-heap buffer as large as each read.
                 return file.read(window, windowLength, attempt == 1 ? Math.min(most, MOST_AT_ONCE) : sector);
             } catch (IOException e) {
                 if (attempt == ATTEMPTS) {

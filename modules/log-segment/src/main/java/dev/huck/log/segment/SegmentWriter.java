@@ -7,11 +7,11 @@ import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 
 /**
- * Writes records at the end of a segment, all records of a change together. The file is filled with zeros in advance,
- * so that a write changes only the records' own blocks, and a sync writes nothing else.
+ * Appends records to a segment, and writes all records of a change together. The file is filled with zeros in advance,
+ * so that a write changes no file metadata and a sync has only the records to write.
  */
 final class SegmentWriter implements Closeable {
-    /** The most bytes written at once. */
+    /** The maximum number of bytes in one write call. */
     static final int MOST_AT_ONCE = 1 << 20;
 
     private static final byte[] ZEROS = new byte[MOST_AT_ONCE];
@@ -21,22 +21,22 @@ final class SegmentWriter implements Closeable {
     private final Disk disk;
     private final boolean syncsEachWrite;
 
-    /** How much of a new file is filled at a time. */
+    /** How many bytes of a new file are filled with zeros at a time. */
     private final int step;
 
     private final RandomAccessFile file;
     private final ByteBuffer buffer;
 
-    /** End of the written data; the file pointer is here. */
+    /** The offset at which the written data ends. The file pointer is at this offset. */
     private long written;
 
     /**
-     * Everything up to here is on disk. This is always between two records, because a record that was being written
-     * would otherwise look damaged.
+     * The offset up to which the file is synced. It is always a record boundary, because a torn record would otherwise
+     * look like damage.
      */
     private long synced;
 
-    /** The file has been written up to here, by this use or an earlier one. */
+    /** The offset up to which the file's blocks are allocated, by this or an earlier use of the file. */
     private long filled;
 
     SegmentWriter(Segment segment, SegmentFiles files, boolean syncsEachWrite) throws IOException {
@@ -47,7 +47,7 @@ final class SegmentWriter implements Closeable {
         this.syncsEachWrite = syncsEachWrite;
         this.file = new RandomAccessFile(segment.file().toFile(), syncsEachWrite ? "rwd" : "rw");
         if (file.length() > files.segmentBytes) {
-            // It held a large entry, and would keep that length forever.
+            // The reused file held a large entry, and would otherwise keep that length forever.
             disk.truncate(segment.file(), file, files.segmentBytes);
         }
         this.filled = file.length();
@@ -57,22 +57,27 @@ final class SegmentWriter implements Closeable {
         return segment;
     }
 
-    /** End of the last record, written or still buffered. */
+    /** Returns the offset at which the last record ends, whether it is written or still buffered. */
     long end() {
         return written + buffer.position();
     }
 
-    /** Whether a new file has grown beyond its initial part. */
+    /**
+     * Whether the segment has used more than half of its first preallocation step, so that a spare file is worth
+     * preparing.
+     */
     boolean isGrowing() {
         return end() > step / 2;
     }
 
-    /** Whether a record fits into the filled part. */
+    /** Whether a record fits into the part of the file that is already allocated. */
     boolean hasRoom(long bytes) {
         return end() + bytes <= filled;
     }
 
-    /** Fills more of the file if a record needs it. Large records do without. */
+    /**
+     * Fills more of the file with zeros if a record needs the space. Large records are written without preallocation.
+     */
     void makeRoom(long bytes) throws IOException {
         if (!hasRoom(bytes) && bytes <= step) {
             flush();
@@ -83,7 +88,7 @@ final class SegmentWriter implements Closeable {
         }
     }
 
-    /** Buffers an entry; {@link #flush} writes it at the latest. */
+    /** Buffers an entry. The entry is written when the buffer is full, or by {@link #flush}. */
     void put(LogEntry entry) throws IOException {
         byte[] payload = entry.payload();
         int checksum = Record.checksum(payload, 0, payload.length);
@@ -122,7 +127,7 @@ final class SegmentWriter implements Closeable {
         }
     }
 
-    /** Syncs everything that was written. */
+    /** Syncs all records that were written to the file. */
     void sync() throws IOException {
         if (synced < written) {
             disk.sync(segment.file(), file);

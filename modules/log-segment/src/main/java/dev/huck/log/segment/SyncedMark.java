@@ -10,15 +10,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
- * Records in its own file up to where the log was synced, and the last entry there. Missing data before that position
- * is therefore recognised as damage rather than a torn write, and the last entry is known even if its record is
- * damaged.
+ * A small file that records the position up to which the log was synced, and the last entry at that position. Data
+ * missing before that position is therefore recognised as damage rather than a torn write, and the last entry is known
+ * even if its record is damaged.
  *
- * <p>The file is written after each sync but not synced itself, so a power failure may take its last update. The boot
- * id tells whether there was one.
+ * <p>The marker is written after each sync but is not synced itself, so a power failure may lose its last update. A
+ * changed boot id reveals that a power failure may have happened.
  */
 final class SyncedMark implements Closeable {
-    /** The file's name. */
+    /** The name of the marker file in the log's directory. */
     static final String FILE = "last-sync";
 
     private static final byte FORMAT = 1;
@@ -30,25 +30,29 @@ final class SyncedMark implements Closeable {
     private final ByteBuffer word = ByteBuffer.allocate(BYTES);
 
     /**
-     * The file's content when it was opened.
+     * The decoded content of the marker file.
      *
-     * @param number of the segment; 0 if unknown
-     * @param offset in it up to which everything was synced
-     * @param last entry there
-     * @param isCurrent whether no power failure can have taken a later update
+     * @param number the number of the segment that was synced last; 0 if unknown
+     * @param offset the offset up to which that segment was synced
+     * @param last the position of the last synced entry
+     * @param isCurrent whether the marker was written since the last boot, so that no power failure can have lost a
+     *     later update
      */
     record Word(long number, long offset, LogPosition last, boolean isCurrent) {
         static final Word NONE = new Word(0, 0, LogPosition.START, false);
     }
 
-    /** Opens or creates the file. Its existence marks a directory as a log, so it is created first. */
+    /**
+     * Opens or creates the marker file. Its existence identifies a directory as a log, so it is created before any
+     * segment.
+     */
     SyncedMark(Path directory) throws IOException {
         byte[] id = BootId.current().getBytes(StandardCharsets.UTF_8);
         this.run = Record.checksum(id, 0, id.length);
         this.file = new RandomAccessFile(directory.resolve(FILE).toFile(), "rw");
     }
 
-    /** Reads a log's file; returns nothing if it is new or damaged. */
+    /** Reads a log's marker file, and returns {@link Word#NONE} if the file is new or damaged. */
     static Word read(Path directory) throws IOException {
         try (SyncedMark mark = new SyncedMark(directory)) {
             ByteBuffer word = mark.word;

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where the records of a log are, and how an entry is damaged. */
+/** Locates and damages the records of a segment log, for the log store contract. */
 final class SegmentFaults implements LogStoreFaults {
     @Override
     public void damage(Path directory, LogEntry entry) throws IOException {
@@ -28,7 +28,7 @@ final class SegmentFaults implements LogStoreFaults {
         }
     }
 
-    /** The first and the last of each segment, and the mark. */
+    /** Returns the first and last record of each segment, and the sync marker. */
     @Override
     public List<StoredRecord> records(Path directory) throws IOException {
         List<StoredRecord> records = new ArrayList<>();
@@ -44,7 +44,7 @@ final class SegmentFaults implements LogStoreFaults {
         return records;
     }
 
-    /** Those of one entry, or all. */
+    /** Returns a segment's records with the given log index, or all its records if the index is 0. */
     private static List<StoredRecord> records(Segment segment, long index) throws IOException {
         List<StoredRecord> records = new ArrayList<>();
         try (SegmentReader reader =

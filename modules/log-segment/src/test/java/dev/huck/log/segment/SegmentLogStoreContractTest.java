@@ -9,9 +9,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Holds the store to the contract. It is the default store, so the contract's long tests run in {@code .ci/run}. */
+/**
+ * Runs the log store contract against the segment store. This is the default store, so the contract's long tests run in
+ * {@code .ci/run}.
+ */
 class SegmentLogStoreContractTest extends LogStoreContract {
-    /** So small that crashes and failures meet every step of changing segments. */
+    /** Segments are so small that injected crashes and failures hit every step of starting a new segment. */
     private static final int SMALL = 600;
 
     @Override

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the contract does not know of: segments, and what becomes of their files. */
+/** Tests the behaviour that is specific to the segment store: segments, and the reuse and loss of their files. */
 class SegmentLogStoreTest {
     private static final int SEGMENT_BYTES = 8192;
 
@@ -48,7 +48,7 @@ class SegmentLogStoreTest {
         return indexes;
     }
 
-    /** In appends of ten. */
+    /** Appends a range of entries in batches of ten. */
     private static void fill(LogStore store, long from, long to) throws IOException {
         for (long next = from; next <= to; next += 10) {
             store.append(entries(next, next + 9));
@@ -182,7 +182,7 @@ class SegmentLogStoreTest {
         }
         List<Segment> segments = SegmentFiles.list(directory);
         Files.delete(segments.get(segments.size() - 1).file());
-        assertThrows(CorruptLogException.class, this::open, "or the dropped entries would be back");
+        assertThrows(CorruptLogException.class, this::open, "truncated entries must not reappear");
     }
 
     @Test
@@ -222,7 +222,7 @@ class SegmentLogStoreTest {
         assertThrows(CorruptLogException.class, this::open);
     }
 
-    /** An append of several writes: the last is on the disk, one before it is not. */
+    /** An append takes several writes. The last write reached the disk, but an earlier write did not. */
     @Test
     void aLongAppendThatAPowerCutTearsIsCutOff() throws IOException {
         int length = 700 << 10;
@@ -279,7 +279,7 @@ class SegmentLogStoreTest {
             assertFalse(reader.isUnreadable(0, BadSector.BYTES - 1));
         }
         assertEquals(1, whole.get(0));
-        assertTrue(whole.size() < 50 && whole.size() > 15, "whole are " + whole);
+        assertTrue(whole.size() < 50 && whole.size() > 15, "intact entries: " + whole);
     }
 
     @Test

@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 
-/** The system's disk, whose every step is told to the contract's tests. */
+/** Performs real disk operations and reports each step to the contract's crash and failure tests. */
 record WatchedDisk(DiskSteps steps) implements Disk {
-    /** A step that changes what is there. */
+    /** One operation on the real file system. */
     private interface Step {
         void take() throws IOException;
     }

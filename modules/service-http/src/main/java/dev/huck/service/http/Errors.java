@@ -4,7 +4,7 @@ import dev.huck.raft.api.Answer;
 import dev.huck.raft.api.Answer.Outcome;
 import dev.huck.raft.api.Result;
 
-/** A node's errors as HTTP responses. */
+/** Converts a node's error replies to HTTP responses. */
 final class Errors {
     private Errors() {}
 
@@ -26,8 +26,8 @@ final class Errors {
         return switch (space < 0 ? text : text.substring(0, space)) {
             case "NOAUTH", "WRONGPASS" -> 401;
             case "NOPERM" -> 403;
-            case "TRY", "MOVED", "READONLY" -> 421; // another node leads, and this one does not forward
-            case "NOREPLY" -> 500; // done, but the reply is lost
+            case "TRY", "MOVED", "READONLY" -> 421; // Another node is the leader, and this node does not forward.
+            case "NOREPLY" -> 500; // The command was executed, but its reply is lost.
             default ->
                 switch (outcome) {
                     case REFUSED -> 503;

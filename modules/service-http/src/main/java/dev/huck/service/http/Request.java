@@ -8,42 +8,44 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** A request whose body has arrived. Thread-safe. */
+/** An HTTP request whose body has arrived completely. Thread-safe. */
 public interface Request {
 
     /**
-     * The method.
+     * Returns the HTTP method.
      *
-     * @return such as {@code GET}; {@code HEAD} is {@code GET} here, as both have the same answer
+     * @return for example {@code GET}; a {@code HEAD} request is reported as {@code GET}, because both get the same
+     *     response
      */
     String method();
 
     /**
-     * The path, decoded and without the query.
+     * Returns the request's path, decoded and without the query.
      *
-     * @return begins with a slash
+     * @return a path that begins with a slash
      */
     String path();
 
     /**
-     * What follows the resource's own path.
+     * Returns the part of the path that follows the resource's own path.
      *
-     * @return empty, or begins with a slash: {@code /a/b} for {@code /api/keys/a/b} at {@code /api/keys/*}
+     * @return an empty string or a path that begins with a slash: {@code /a/b} for {@code /api/keys/a/b} at
+     *     {@code /api/keys/*}
      */
     String below();
 
     /**
-     * The parameters in the address, decoded.
+     * Returns the decoded query parameters of the URL.
      *
-     * @return by name, each with its values in order; a parameter without a value has an empty one
+     * @return the values of each parameter in order, by name; a parameter without a value has an empty string
      */
     Map<String, List<String>> query();
 
     /**
-     * A parameter in the address.
+     * Returns one query parameter of the URL.
      *
-     * @param name its name
-     * @return its first value
+     * @param name the parameter's name
+     * @return the parameter's first value, if it is present
      */
     default Optional<String> query(String name) {
         List<String> values = query().get(name);
@@ -51,64 +53,65 @@ public interface Request {
     }
 
     /**
-     * A header.
+     * Returns a request header.
      *
-     * @param name in any case
-     * @return its first value
+     * @param name the header's name, in upper or lower case
+     * @return the header's first value, if it is present
      */
     Optional<String> header(String name);
 
     /**
-     * The body.
+     * Returns the request body.
      *
-     * @return not copied; empty if there is none
+     * @return the body's bytes, not copied; empty if there is no body
      */
     byte[] body();
 
     /**
-     * The fields of a form, if the body is one ({@code application/x-www-form-urlencoded}).
+     * Returns the fields of a form body ({@code application/x-www-form-urlencoded}).
      *
-     * @return as {@link #query()}; empty if it is no form
-     * @throws IllegalArgumentException if it is not encoded as its type says, or is not UTF-8
+     * @return the fields, in the format of {@link #query()}; empty if the body is not a form
+     * @throws IllegalArgumentException if the form is not validly encoded, or is not UTF-8
      */
     Map<String, List<String>> form();
 
     /**
-     * Sends commands on behalf of the client, with the rights of the user in {@code Authorization}.
+     * Returns a client that sends commands with the permissions of the user in the {@code Authorization} header.
      *
-     * @return the connection's client; closed with it
+     * @return the client of this connection, which is closed with the connection
      */
     Client client();
 
     /**
-     * Runs a command that only the leader runs and that no follower forwards, such as a change of the members. If another
-     * node leads, this whole request is sent there, once, with the client's {@code Authorization}.
+     * Runs a command that only the leader executes and that followers do not forward, such as a membership change. If
+     * another node is the leader, the whole HTTP request is forwarded to that node, at most once, with its
+     * {@code Authorization} header.
      *
-     * @param command the command
-     * @param done the response if it succeeds here
-     * @return that, the command's error, or the leader's status and body
+     * @param command the command to run
+     * @param done the response to return if the command succeeds on this node
+     * @return {@code done}, the command's error, or the leader's status and body
      */
     CompletionStage<Response> atLeader(Command command, Response done);
 
     /**
-     * The node, for what commands can't do.
+     * Returns the node, for operations that are not available as commands.
      *
      * @return the running node
      */
     Node node();
 
     /**
-     * Whether the client may read the node's metrics, and see the state of the cluster.
+     * Whether the client may read the node's metrics and the cluster's status.
      *
-     * @return whether its user has the right
+     * @return true if the request's user has that permission
      */
     boolean mayWatch();
 
     /**
-     * Whether the client may run a command. Does not run it.
+     * Whether the client may run a command. The command is not run.
      *
-     * @param command the command
-     * @return whether its user has the right
+     * @param command the command to check
+     * @return true if the request's user has that permission
      */
     boolean may(Command command);
 }

@@ -4,54 +4,57 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What is served at a path. A {@link ResourceProvider} says at which.
+ * Handles the HTTP requests for a path. A {@link ResourceProvider} assigns the path.
  *
- * <p><b>Threading.</b> Called by the threads of all clients at once; no method may block.
+ * <p><b>Threading.</b> The threads of all connections call a resource concurrently; no method may block.
  */
 @FunctionalInterface
 public interface Resource {
-    /** The longest body that is read before a client has logged in, if the node needs a login. */
+    /** The maximum body size in bytes that is read before a client has logged in, if the node requires a login. */
     int SHORT_BODY = 64 << 10;
 
     /**
-     * Answers a request with one of the {@link #methods}. The client's next request waits until then.
+     * Handles a request with one of the {@link #methods}. The client's next request waits until the response is
+     * complete.
      *
-     * @param request never from a web page of another site
-     * @return the answer, on any thread; exceptionally for a fault of the resource, which is logged
+     * @param request a request that has passed the check against cross-site requests
+     * @return the response, completed on any thread; an exceptional completion is logged as a fault of the resource
      */
     CompletionStage<Response> answer(Request request);
 
     /**
-     * The methods that it answers. {@code HEAD} comes with a {@code GET} that changes nothing, and {@code OPTIONS} by itself.
+     * Returns the HTTP methods that this resource handles. {@code OPTIONS} is answered automatically, and so is
+     * {@code HEAD} if {@code GET} changes nothing.
      *
-     * @return in capital letters, in the order in which clients are told
+     * @return the methods in upper case, in the order in which the {@code Allow} header lists them
      */
     default Set<String> methods() {
         return Set.of("GET");
     }
 
     /**
-     * The longest body of a request. Longer ones are refused before they are read.
+     * Returns the maximum size of a request body. Larger bodies are refused before they are read.
      *
-     * @return in bytes
+     * @return the size in bytes
      */
     default int longestBody() {
         return SHORT_BODY;
     }
 
     /**
-     * Whether a method changes something. Then pages of other sites can't use it, not even as the address of an image.
+     * Whether an HTTP method modifies state. Web pages of other sites can't use such a method, not even through the URL
+     * of an image.
      *
      * @param method one of {@link #methods}
-     * @return by default, false for {@code GET}
+     * @return by default, true for every method except {@code GET}
      */
     default boolean changes(String method) {
         return !method.equals("GET");
     }
 
     /**
-     * Whether everybody may use the resource, or it decides by {@link Request#mayWatch} what to show. For others, a
-     * client that gives a wrong password is refused before its body is read.
+     * Whether the resource needs no login, either because it is public or because it checks {@link Request#mayWatch}
+     * itself. For other resources, a request with a wrong password is refused before its body is read.
      *
      * @return false by default
      */

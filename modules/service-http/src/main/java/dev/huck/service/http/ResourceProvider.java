@@ -4,16 +4,17 @@ import dev.huck.raft.api.Node;
 import java.util.Map;
 
 /**
- * Brings resources to the nodes of a process. Found with {@link java.util.ServiceLoader}: put its module on the path.
+ * Provides HTTP resources to the nodes of a process. Providers are found with {@link java.util.ServiceLoader} on the
+ * module path or class path.
  */
 public interface ResourceProvider {
 
     /**
-     * Opens the resources for a node. Called once for each node, when its first client of HTTP connects.
+     * Creates the resources for a node. Called once for each node, when its first HTTP client connects.
      *
-     * @param node the node, for what the resources do without a request
-     * @return the resources by path: {@code /livez} for one path, {@code /api/keys/*} for {@code /api/keys} and all
-     *     below. The longest match counts
+     * @param node the node, for work that the resources do outside of requests
+     * @return the resources by path: {@code /livez} matches one path, and {@code /api/keys/*} matches {@code /api/keys}
+     *     and every path below it. The longest match wins
      */
     Map<String, Resource> open(Node node);
 }

@@ -8,9 +8,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer. Immutable.
+ * An immutable HTTP response.
  *
- * <p>Browsers are told not to guess a body's type and to keep no copy; a header of the same name changes that.
+ * <p>By default, headers tell browsers not to guess the content type and not to cache the response. Setting a header of
+ * the same name overrides the default.
  */
 public final class Response {
     private static final String TEXT = "text/plain; charset=utf-8";
@@ -29,71 +30,73 @@ public final class Response {
     }
 
     /**
-     * A short text for people.
+     * Creates a response with a short plain-text message.
      *
-     * @param status HTTP's
-     * @param text what happened and what to do
-     * @return the answer
+     * @param status the HTTP status code
+     * @param text a message that says what happened and what to do
+     * @return the response
      */
     public static Response text(int status, String text) {
         return of(status, TEXT, text + "\n");
     }
 
     /**
-     * An answer with a text.
+     * Creates a response with a text body.
      *
-     * @param status HTTP's
-     * @param type the body's, with its {@code charset}
-     * @param text sent as UTF-8
-     * @return the answer
+     * @param status the HTTP status code
+     * @param type the content type, including its {@code charset}
+     * @param text the body, which is sent as UTF-8
+     * @return the response
      */
     public static Response of(int status, String type, String text) {
         return of(status, type, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /**
-     * An answer with any body.
+     * Creates a response with a binary body.
      *
-     * @param status HTTP's
-     * @param type the body's
-     * @param body not copied
-     * @return the answer
+     * @param status the HTTP status code
+     * @param type the content type
+     * @param body the body, which is not copied
+     * @return the response
      */
     public static Response of(int status, String type, byte[] body) {
         return new Response(status, Map.of("content-type", type), body, null);
     }
 
     /**
-     * An answer without a body.
+     * Creates a response without a body.
      *
-     * @param status HTTP's
-     * @return the answer
+     * @param status the HTTP status code
+     * @return the response
      */
     public static Response empty(int status) {
         return new Response(status, Map.of(), EMPTY, null);
     }
 
     /**
-     * Says why a command failed, and whether it may have been executed.
+     * Creates a response that says why a command failed, and whether the command may have been executed.
      *
-     * <p>503, with {@code Retry-After}: it was not executed. 504: it may have been executed. 401 and 403: the user
-     * lacks the right. 400: the command is invalid.
+     * <p>Status 503, with {@code Retry-After}: the command was not executed. 504: it may have been executed. 401 and
+     * 403: the user lacks the permission. 400: the command is invalid.
      *
-     * @param answer an error. For codes of the machine itself, the resource should choose the status
-     * @return the answer, with the error as its text
+     * @param answer an error reply. For the state machine's own error codes, the resource should choose the status
+     *     itself
+     * @return the response, with the error message as its text
      */
     public static Response error(Answer answer) {
         return Errors.response(answer);
     }
 
     /**
-     * Server-sent events, until either side ends them. {@link ServerSentEvent} writes them.
+     * Creates a response that streams server-sent events until either side closes it. {@link ServerSentEvent} encodes
+     * the events.
      *
-     * @param source brings the events
-     * @return the answer, with status 200
+     * @param source the producer of the events
+     * @return the response, with status 200
      */
     public static Response events(StreamSource source) {
-        // The last one keeps nginx from collecting events before it passes them on.
+        // The header x-accel-buffering keeps nginx from buffering the events.
         return new Response(
                 200,
                 Map.of("content-type", "text/event-stream", "cache-control", "no-cache", "x-accel-buffering", "no"),
@@ -102,21 +105,21 @@ public final class Response {
     }
 
     /**
-     * The same answer with one more header.
+     * Returns a copy of this response with one more header.
      *
-     * @param name the header's
-     * @param value replaces another one of that name
-     * @return the answer
+     * @param name the header's name
+     * @param value the header's value, which replaces any previous value
+     * @return the new response
      */
     public Response with(String name, String value) {
         return with(Map.of(name, value));
     }
 
     /**
-     * The same answer with more headers.
+     * Returns a copy of this response with more headers.
      *
-     * @param more by name, in lower case
-     * @return the answer
+     * @param more the header values by lower-case name
+     * @return the new response
      */
     public Response with(Map<String, String> more) {
         Map<String, String> all = new LinkedHashMap<>(headers);
@@ -125,36 +128,36 @@ public final class Response {
     }
 
     /**
-     * The status.
+     * Returns the response's status.
      *
-     * @return HTTP's
+     * @return the HTTP status code
      */
     public int status() {
         return status;
     }
 
     /**
-     * The headers that a resource has set.
+     * Returns the headers that the resource has set.
      *
-     * @return by name, in lower case, in their order
+     * @return the header values by lower-case name, in the order in which they were set
      */
     public Map<String, String> headers() {
         return Collections.unmodifiableMap(headers);
     }
 
     /**
-     * The body.
+     * Returns the response body.
      *
-     * @return not copied; empty for a stream
+     * @return the body's bytes, not copied; empty for a streaming response
      */
     public byte[] body() {
         return body;
     }
 
     /**
-     * What brings the rest of an answer that stays open.
+     * Returns the producer of a streaming response's body.
      *
-     * @return null for others
+     * @return the producer, or null if this is not a streaming response
      */
     public @Nullable StreamSource source() {
         return source;

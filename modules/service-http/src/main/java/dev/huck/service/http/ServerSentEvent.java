@@ -6,16 +6,16 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The text of server-sent events, as browsers' {@code EventSource} reads them. */
+/** Encodes server-sent events in the format that a browser's {@code EventSource} reads. */
 public final class ServerSentEvent {
     private static final Pattern LINE_BREAK = Pattern.compile("\r\n|[\r\n]");
 
     private ServerSentEvent() {}
 
     /**
-     * Writes an event. Encode it once for all streams that it goes to.
+     * Encodes an event. The same buffer can be written to many streams.
      *
-     * @param id what a browser sends as {@code Last-Event-ID} when it connects again; null to keep the previous one
+     * @param id the id that a browser sends as {@code Last-Event-ID} when it reconnects; null to keep the previous id
      * @param name the event's type, without line breaks
      * @param data any text; browsers ignore events without data
      * @return the bytes, read-only
@@ -33,7 +33,8 @@ public final class ServerSentEvent {
     }
 
     /**
-     * Writes an id alone. Browsers remember it and deliver nothing, and proxies see that the connection lives.
+     * Encodes an event id without data. Browsers remember the id and deliver no event, and proxies see that the
+     * connection is alive.
      *
      * @param id as for {@link #of}
      * @return the bytes, read-only
@@ -43,9 +44,9 @@ public final class ServerSentEvent {
     }
 
     /**
-     * Tells a browser how long to wait before it connects again. By default, it is about three seconds.
+     * Encodes the time that a browser waits before it reconnects. The browsers' default is about three seconds.
      *
-     * @param pause from the end of this stream on
+     * @param pause the delay between the end of this stream and the reconnection
      * @return the bytes, read-only
      */
     public static ByteBuffer retry(Duration pause) {
@@ -53,7 +54,7 @@ public final class ServerSentEvent {
     }
 
     /**
-     * Writes a comment, which is for proxies alone.
+     * Encodes an empty comment, which keeps proxies from closing an idle connection.
      *
      * @return the bytes, read-only
      */

@@ -3,31 +3,32 @@ package dev.huck.service.http;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/** An answer that stays open. Thread-safe; no method blocks. */
+/** The body of a streaming HTTP response. Thread-safe; no method blocks. */
 public interface Stream {
 
     /**
-     * Sends bytes, after those of earlier calls.
+     * Sends bytes to the client, after the bytes of earlier calls.
      *
-     * @param bytes copied; the buffer's position stays, so that many streams can be given the same one
+     * @param bytes the bytes, which are copied; the buffer's position is unchanged, so many streams can share one
+     *     buffer
      */
     void write(ByteBuffer bytes);
 
     /**
-     * Whether the client reads fast enough. Stop while it does not, and go on in {@link StreamSource#writable}: a client that
-     * leaves too much unread is disconnected.
+     * Whether the client reads fast enough. Stop writing while this is false, and resume in
+     * {@link StreamSource#writable}: a client that leaves too much data unread is disconnected.
      *
      * @return false while more than 64 KiB wait to be sent
      */
     boolean isWritable();
 
     /**
-     * Ends the answer when the client's machine has not confirmed for that long what was sent to it.
+     * Closes the stream if sent data stays unacknowledged by the client's TCP stack for the given time.
      *
-     * @param limit ignored if the transport can't do this
+     * @param limit the timeout; ignored if the transport does not support it
      */
     default void closeUnconfirmedAfter(Duration limit) {}
 
-    /** Ends the answer once everything written so far is sent. */
+    /** Closes the stream once all bytes written so far are sent. */
     void close();
 }

@@ -1,22 +1,23 @@
 package dev.huck.service.http;
 
 /**
- * Brings what goes into an answer that stays open.
+ * Produces the body of a streaming HTTP response.
  *
- * <p><b>Threading.</b> One call at a time, on the connection's thread: must not block.
+ * <p><b>Threading.</b> The methods are called one at a time, on the connection's thread, and must not block.
  */
 public interface StreamSource {
 
     /**
-     * The answer has begun. Not called for {@code HEAD}, nor if the client has left before; then {@link #closed} is called alone.
+     * Called when the response has started. For a {@code HEAD} request, or if the client has already disconnected, only
+     * {@link #closed} is called.
      *
-     * @param stream takes what is to be sent, from any thread
+     * @param stream the stream to write to, from any thread
      */
     void opened(Stream stream);
 
-    /** The client has read so much that {@link Stream#isWritable} is true again. */
+    /** Called when the client has read enough for {@link Stream#isWritable} to be true again. */
     default void writable() {}
 
-    /** The answer has ended, by either side. Always called, once. */
+    /** Called exactly once, when either side has closed the stream. */
     void closed();
 }

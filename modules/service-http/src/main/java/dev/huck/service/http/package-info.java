@@ -1,7 +1,7 @@
 /**
- * Resources over HTTP, on the node's port.
+ * The API for serving HTTP resources on the node's port.
  *
- * <p>A module adds its own with a {@link dev.huck.service.http.ResourceProvider}:
+ * <p>A module adds its own resources with a {@link dev.huck.service.http.ResourceProvider}:
  *
  * <pre>{@code
  * public final class Greetings implements ResourceProvider {
@@ -15,13 +15,14 @@
  * }
  * }</pre>
  *
- * <p>It is found once the module says {@code provides dev.huck.service.http.ResourceProvider with Greetings}, or on the
- * class path {@code META-INF/services/dev.huck.service.http.ResourceProvider} names it. For methods other than
- * {@code GET}, longer bodies, or resources that everybody may use, override the methods of
- * {@link dev.huck.service.http.Resource}. An answer that stays open is {@link dev.huck.service.http.Response#events}.
+ * <p>The provider is found if its module declares
+ * {@code provides dev.huck.service.http.ResourceProvider with Greetings}, or if
+ * {@code META-INF/services/dev.huck.service.http.ResourceProvider} on the class path names it. For methods other than
+ * {@code GET}, larger bodies, or public resources, override the methods of {@link dev.huck.service.http.Resource}. For
+ * a streaming response, use {@link dev.huck.service.http.Response#events}.
  *
- * <p>Limits, the order of a connection's requests, logins, and the refusal of pages of other sites are taken care of
- * before a resource is called. Commands sent by {@link dev.huck.service.http.Request#client} have the rights of the
- * request's user.
+ * <p>Before it calls a resource, the server enforces size limits, orders a connection's requests, logs the user in, and
+ * refuses cross-site requests. Commands sent through {@link dev.huck.service.http.Request#client} have the permissions
+ * of the request's user.
  */
 package dev.huck.service.http;

@@ -20,11 +20,11 @@ import java.time.Duration;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** A node with its port, and a client that sends exactly what a test wants. */
+/** A running node for HTTP tests, with a raw client that sends exactly the bytes that a test specifies. */
 public final class Served implements AutoCloseable {
     public final Node node;
 
-    /** Counts. */
+    /** A state machine with a single counter. */
     private static final class Counter implements Machine {
         private long count;
         private final CommandTable table = CommandTable.builder()
@@ -69,22 +69,25 @@ public final class Served implements AutoCloseable {
         if (node.awaitLeader(Duration.ofSeconds(30)).isEmpty()) {
             throw new IllegalStateException("no leader");
         }
-        // Until then it has nothing to take a snapshot of, and its health changes.
+        // Before that, the node has nothing to snapshot and its health may still change.
         await("the first entries", status -> status.appliedIndex() >= status.lastIndex());
     }
 
-    /** Waits for a status, which a node may publish a moment after its reply. */
+    /** Waits until the node's status meets a condition. A node may publish its status shortly after it has replied. */
     public void await(String what, Predicate<NodeStatus> condition) throws InterruptedException {
         long end = System.nanoTime() + Duration.ofSeconds(30).toNanos();
         while (!condition.test(node.status())) {
             if (System.nanoTime() - end > 0) {
-                throw new AssertionError("waited in vain for " + what + ": " + node.status());
+                throw new AssertionError("timed out waiting for " + what + ": " + node.status());
             }
             Thread.sleep(2);
         }
     }
 
-    /** Sends something and returns everything that comes until the node closes the connection. */
+    /**
+     * Sends a raw request, with '|' standing for CRLF, and returns all bytes received until the node closes the
+     * connection.
+     */
     public String ask(String request) throws IOException {
         String address = node.address();
         int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
@@ -95,7 +98,7 @@ public final class Served implements AutoCloseable {
         }
     }
 
-    /** Sends something and no more, and waits until the node closes the connection. */
+    /** Sends a raw request, half-closes the connection, and waits until the node closes it. */
     public void say(String request) throws IOException {
         String address = node.address();
         int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
@@ -105,11 +108,11 @@ public final class Served implements AutoCloseable {
             socket.shutdownOutput();
             socket.getInputStream().readAllBytes();
         } catch (SocketException e) {
-            // It has closed before it has read all.
+            // The node closed the connection before it had read the whole request.
         }
     }
 
-    /** Asks for a resource with one more header. */
+    /** Sends a GET request with one extra header. */
     public String get(String path, String header) throws IOException {
         return ask("GET " + path + " HTTP/1.1|Host: 127.0.0.1|Connection: close|" + header + "||");
     }

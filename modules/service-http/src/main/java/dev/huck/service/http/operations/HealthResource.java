@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Tells load balancers and supervisors by the status how the node is. They rarely have a password, so none is needed;
- * details are only for users who may read the metrics.
+ * A health check that reports the node's state to load balancers and supervisors by its HTTP status. It needs no
+ * password, because such callers rarely have one. Only users who may read the metrics see the details.
  */
 final class HealthResource implements Resource {
     private final String yes;
@@ -26,19 +26,22 @@ final class HealthResource implements Resource {
         this.check = check;
     }
 
-    /** Whether to leave the node running: true unless only a restart could help. */
+    /** Returns the liveness check, which fails only when the node has stopped and needs a restart. */
     static HealthResource live() {
         return new HealthResource(
                 "alive", "stopped", request -> request.node().status().role() != Role.SHUTDOWN);
     }
 
-    /** Whether to send clients to the node. */
+    /** Returns the readiness check, which tells whether clients should be sent to the node. */
     static HealthResource ready() {
         return new HealthResource(
                 "ready", "not ready", request -> health(request).isReady());
     }
 
-    /** A cluster without a leader is no reason to replace its nodes, so that check can be left out. */
+    /**
+     * Returns the node's health. The parameter {@code noleader} omits the leader check, because a missing leader is no
+     * reason to replace a node.
+     */
     private static Health health(Request request) {
         Health health = request.node().health();
         return request.query("noleader").isPresent() ? health.without(Health.LEADER) : health;

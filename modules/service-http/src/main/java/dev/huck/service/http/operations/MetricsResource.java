@@ -8,7 +8,7 @@ import dev.huck.service.http.Response;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The node's metrics, for Prometheus. */
+/** Serves the node's metrics in Prometheus's format. */
 final class MetricsResource implements Resource {
     private static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
     private static final Answer DENIED =

@@ -5,10 +5,10 @@ import dev.huck.service.http.Resource;
 import dev.huck.service.http.ResourceProvider;
 import java.util.Map;
 
-/** Metrics and health checks. */
+/** Provides the resources for metrics and health checks. */
 public final class OperationsResources implements ResourceProvider {
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by {@link java.util.ServiceLoader}. */
     public OperationsResources() {}
 
     @Override

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Prometheus's text format, version 0.0.4. */
+/** Formats metrics in Prometheus's text format, version 0.0.4. */
 final class PrometheusText {
     private final StringBuilder text = new StringBuilder(16 << 10);
 
@@ -64,7 +64,7 @@ final class PrometheusText {
         text.append(' ').append(number(value)).append('\n');
     }
 
-    /** The same in every locale. */
+    /** Formats a number independently of the locale. */
     private static String number(double value) {
         if (Double.isInfinite(value)) {
             return value > 0 ? "+Inf" : "-Inf";

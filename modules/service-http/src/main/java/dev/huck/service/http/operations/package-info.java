@@ -1,2 +1,2 @@
-/** What operators need: metrics and health checks. */
+/** The HTTP resources for monitoring: metrics and health checks. */
 package dev.huck.service.http.operations;

@@ -2,19 +2,19 @@ package dev.huck.service.http.page;
 
 import dev.huck.raft.api.Command;
 
-/** What the page can change. */
+/** The administrative actions that the status page offers. */
 enum Change {
-    /** Another member is to lead. */
+    /** Transfers leadership to another member. */
     TRANSFER("raft", "transfer"),
-    /** The node is to take a snapshot. */
+    /** Makes the node take a snapshot. */
     SNAPSHOT("raftsnapshot", ""),
-    /** Another node is to become a member. */
+    /** Adds a node to the cluster. */
     ADD("raft", "add"),
-    /** A member is to leave. */
+    /** Removes a member from the cluster. */
     REMOVE("raft", "remove");
 
     private final String name;
-    /** Stands before the member; empty if the command names none. */
+    /** The subcommand that precedes the member's address; empty if the command takes no member. */
     private final String step;
 
     Change(String name, String step) {
@@ -22,7 +22,7 @@ enum Change {
         this.step = step;
     }
 
-    /** The command that does it. */
+    /** Returns the command that performs this action. */
     Command command(String member) {
         return step.isEmpty() ? Command.of(name) : Command.of(name, step, member);
     }

@@ -11,7 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Changes the cluster with the rights of the request's user. A form names the {@code change} and the {@code member}.
+ * Performs an administrative action with the permissions of the request's user. The form fields {@code change} and
+ * {@code member} name the action and its target.
  */
 final class ChangeResource implements Resource {
 

@@ -22,8 +22,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the page shows, as JSON: {@code ?after=N} leaves out events up to that number, {@code ?rights} adds what the
- * user may change.
+ * Serves the data of the status page as JSON. {@code ?after=N} omits the events up to number N, and {@code ?rights}
+ * adds the actions that the user may perform.
  */
 final class ClusterResource implements Resource {
     private static final JsonFactory JSON = new JsonFactory();
@@ -52,7 +52,7 @@ final class ClusterResource implements Resource {
     @Override
     public CompletionStage<Response> answer(Request request) {
         if (request.method().equals("OPTIONS")) {
-            // A browser asks so before it sends a password to another member.
+            // A browser sends this CORS preflight request before it sends a password to another member.
             return done(
                     request,
                     Response.empty(204)
@@ -60,7 +60,7 @@ final class ClusterResource implements Resource {
                             .with("access-control-max-age", "600"));
         }
         if (!request.mayWatch()) {
-            // Without WWW-Authenticate, so that the browser leaves it to the page to ask for a password.
+            // WWW-Authenticate is omitted, so that the page shows its own login form and the browser shows no dialog.
             return done(request, Response.text(401, "this needs a user who may run INFO, and the password"));
         }
         List<MemberInfo> members = request.node().status().members();
@@ -124,7 +124,10 @@ final class ClusterResource implements Resource {
         json.writeEndObject();
     }
 
-    /** Page and node are of the same version, except while the node is updated. */
+    /**
+     * Parses the number of the last event that the page has seen. An invalid number counts as 0, so all events are
+     * sent.
+     */
     private static long number(String text) {
         try {
             return Long.parseLong(text);

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** What has happened to a node, in a sentence. */
+/** Describes a node's event in one sentence, for the status page. */
 final class EventText {
     private static final Map<Class<? extends NodeEvent>, Function<NodeEvent, String>> TEXTS = Map.ofEntries(
             text(RoleChanged.class, EventText::role),
@@ -35,31 +35,31 @@ final class EventText {
                             + e.members().stream().map(each -> each.address()).collect(Collectors.joining(", "))),
             text(SnapshotTaken.class, e -> "Took a snapshot up to entry " + number(e.index())),
             text(SnapshotSent.class, e -> "Sent a snapshot to " + e.peer()),
-            text(SnapshotInstalled.class, e -> "Replaced its state by a snapshot up to entry " + number(e.index())),
-            text(StallBegan.class, e -> "The " + e.part() + " hangs"),
+            text(SnapshotInstalled.class, e -> "Installed a snapshot up to entry " + number(e.index())),
+            text(StallBegan.class, e -> "The " + e.part() + " is stalled"),
             text(StallEnded.class, e -> "The " + e.part() + " works again after " + e.nanos() / 1_000_000 + " ms"),
-            text(RecoveryBegan.class, e -> "May have lost entries (" + e.loss() + ") and gets them back"),
-            text(RecoveryEnded.class, e -> "Has everything back that it may have lost"),
-            text(LogSetAside.class, e -> "Moved its damaged log away, to " + e.name() + ": " + e.damage()),
+            text(RecoveryBegan.class, e -> "May have lost entries (" + e.loss() + ") and is fetching them from the leader"),
+            text(RecoveryEnded.class, e -> "Recovered all entries that may have been lost"),
+            text(LogSetAside.class, e -> "Moved the damaged log to " + e.name() + ": " + e.damage()),
             text(
                     LogDamaged.class,
-                    e -> "Found " + number(e.lost()) + " damaged entries and gets them back: " + e.damage()),
-            text(LogMended.class, e -> "Its log is complete again"),
+                    e -> "Found " + number(e.lost()) + " damaged entries and is fetching them again: " + e.damage()),
+            text(LogMended.class, e -> "The log is complete again"),
             text(
                     SpaceLow.class,
-                    e -> (e.full() ? "The disk is nearly full: " : "The directory is large: ") + mebibytes(e.used())
+                    e -> (e.full() ? "The disk is nearly full: " : "The data directory is large: ") + mebibytes(e.used())
                             + " used, " + mebibytes(e.free()) + " free"),
             text(SpaceBack.class, e -> "There is enough disk space again: " + mebibytes(e.free()) + " free"),
             text(
                     MachineFailed.class,
-                    e -> "The machine failed at entry " + number(e.index()) + " and is being rebuilt"),
-            text(MachineRebuilt.class, e -> "The machine is rebuilt from a snapshot up to entry " + number(e.index())),
+                    e -> "The state machine failed at entry " + number(e.index()) + " and is being rebuilt"),
+            text(MachineRebuilt.class, e -> "The state machine was rebuilt from a snapshot up to entry " + number(e.index())),
             text(
                     Diverged.class,
                     e -> "The state differs at entry " + number(e.index()) + " from that of "
                             + String.join(", ", e.others())),
-            text(PeerSilent.class, e -> e.peer() + " does not answer"),
-            text(PeerBack.class, e -> e.peer() + " answers again"));
+            text(PeerSilent.class, e -> e.peer() + " is not responding"),
+            text(PeerBack.class, e -> e.peer() + " is responding again"));
 
     private EventText() {}
 
@@ -73,7 +73,7 @@ final class EventText {
         return text == null ? event.toString() : text.apply(event);
     }
 
-    /** Whether somebody may have to do something. */
+    /** Whether an event may require action from an operator. */
     static boolean isBad(NodeEvent event) {
         return event instanceof StallBegan
                 || event instanceof RecoveryBegan
@@ -88,9 +88,9 @@ final class EventText {
     private static String role(RoleChanged event) {
         String term = " in term " + event.term();
         return switch (event.role()) {
-            case LEADER -> "Leads" + term;
-            case CANDIDATE -> "Stands for election" + term;
-            case SHUTDOWN -> "Stops";
+            case LEADER -> "Became leader" + term;
+            case CANDIDATE -> "Became a candidate" + term;
+            case SHUTDOWN -> "Shutting down";
             case FOLLOWER, LEARNER ->
                 event.leader().map(leader -> "Follows " + leader + term).orElse("Knows no leader" + term);
         };

@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Whose pages may ask. If a node is gone, its page goes on with other members of the cluster; for a browser, these are other
- * sites.
+ * Allows cross-origin requests from the status pages of other members. When a page's own node is down, the page polls
+ * the other members, which the browser treats as other sites.
  */
 final class Origins {
     private static final Pattern ADDRESS = Pattern.compile("[A-Za-z0-9._:\\[\\]-]+");
 
     private Origins() {}
 
-    /** The origins of a member's page. */
+    /** Returns the HTTP and HTTPS origins of a member's status page. */
     static List<String> of(String address) {
         return ADDRESS.matcher(address).matches() ? List.of("http://" + address, "https://" + address) : List.of();
     }
 
-    /** Lets the page that asks see the answer, if it is a member's. */
+    /** Adds the CORS headers to a response if the request comes from a member's status page. */
     static Response allow(Request request, Response response) {
         String origin = request.header("origin").orElse("");
         boolean isMember = request.node().status().members().stream()

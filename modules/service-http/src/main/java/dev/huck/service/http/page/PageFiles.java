@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
-/** The files of the page. They tell nothing of the cluster, so anybody may read them. */
+/** Serves the static files of the status page. The files contain no cluster data, so they need no login. */
 final class PageFiles implements Resource {
     private static final Map<String, String> TYPES = Map.of(
             "html", "text/html; charset=utf-8",
@@ -20,7 +20,7 @@ final class PageFiles implements Resource {
             "js", "text/javascript; charset=utf-8",
             "svg", "image/svg+xml");
     private static final String START = "/index.html";
-    /** A request names one of them, never a path in the module. */
+    /** Only these files are served, so a request can't read other resources of the module. */
     private static final String[] NAMES = {
         START,
         "/page.css",
@@ -65,8 +65,8 @@ final class PageFiles implements Resource {
     }
 
     /**
-     * Lets the page load its own files and ask members of the cluster, and nothing else. Nothing that it is told becomes markup or
-     * script, even by a mistake in its code.
+     * Returns a content security policy that lets the page load only its own files and contact only cluster members.
+     * The policy also keeps received text from becoming markup or script, even if the page's code has a bug.
      */
     private static String policy(Request request) {
         String members = request.node().status().members().stream()

@@ -5,10 +5,10 @@ import dev.huck.service.http.Resource;
 import dev.huck.service.http.ResourceProvider;
 import java.util.Map;
 
-/** The page, and what it asks the node for. */
+/** Provides the status page and the resources that its scripts request. */
 public final class PageResources implements ResourceProvider {
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by {@link java.util.ServiceLoader}. */
     public PageResources() {}
 
     @Override

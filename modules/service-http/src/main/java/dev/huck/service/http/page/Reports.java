@@ -13,10 +13,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What the members last said of themselves. Each is asked once at a time, however many look. Thread-safe. */
+/**
+ * Caches the latest status report of each member. At most one request per member is outstanding, however many browsers
+ * poll. Thread-safe.
+ */
 final class Reports {
     /**
-     * A member that has not answered by then appears in the next answer. It has to be short, because elections are.
+     * A report that arrives later than this appears in the next poll. The timeout is short so that the page can show an
+     * election as it happens.
      */
     private static final long PATIENCE_MILLIS = 150;
 
@@ -25,11 +29,11 @@ final class Reports {
     private final Map<String, CompletableFuture<Void>> asked = new HashMap<>();
 
     /**
-     * A member's answer.
+     * A member's status report, with its timing.
      *
-     * @param report what it said
-     * @param at when it came, by {@link System#nanoTime}
-     * @param nanos how long it took
+     * @param report the member's report
+     * @param at when the report arrived, by {@link System#nanoTime}
+     * @param nanos the round-trip time of the request
      */
     record Heard(MemberReport report, long at, long nanos) {}
 
@@ -37,7 +41,10 @@ final class Reports {
         this.node = node;
     }
 
-    /** Asks the members. Completed once all have answered, or after a moment. */
+    /**
+     * Requests new reports from the members. The future completes when all members have replied, or after a short
+     * timeout.
+     */
     synchronized CompletableFuture<Void> refresh(List<MemberInfo> members) {
         Set<String> addresses = new HashSet<>();
         members.forEach(member -> addresses.add(member.address()));
@@ -70,7 +77,7 @@ final class Reports {
         report.ifPresent(said -> heard.put(address, new Heard(said, now, now - start)));
     }
 
-    /** A member's last answer; null if it has not answered since the page was opened. */
+    /** Returns a member's latest report, or null if the member has never replied. */
     synchronized @Nullable Heard last(String address) {
         return heard.get(address);
     }

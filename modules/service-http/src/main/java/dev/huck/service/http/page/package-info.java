@@ -1,2 +1,2 @@
-/** The page at {@code /} that shows the cluster, and what it asks for. */
+/** The cluster status page at {@code /}, and the resources that its scripts request. */
 package dev.huck.service.http.page;

@@ -5,20 +5,20 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request's user name and password.
+ * The user name and password from a request's Basic authorization header.
  *
- * @param user the name; empty for none
- * @param password the password; empty for none
+ * @param user the user name; empty if none was sent
+ * @param password the password; empty if none was sent
  */
 record Credentials(String user, String password) {
     static final Credentials NONE = new Credentials("", "");
     private static final String BASIC = "basic ";
 
     /**
-     * Reads the header {@code Authorization}.
+     * Parses the {@code Authorization} header.
      *
-     * @param authorization as sent; null for none
-     * @return none, if there are none that a node understands
+     * @param authorization the header's value; null if it is absent
+     * @return the credentials, or {@link #NONE} if the header is absent, malformed or not Basic
      */
     static Credentials of(@Nullable String authorization) {
         if (authorization == null || !authorization.regionMatches(true, 0, BASIC, 0, BASIC.length())) {

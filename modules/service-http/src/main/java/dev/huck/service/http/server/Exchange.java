@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** A request, and how its client wants to be answered. */
+/** An HTTP request that is being received or handled, together with the resource that it is routed to. */
 final class Exchange implements Request {
     private static final String FORM = "application/x-www-form-urlencoded";
     private static final int MOST_PARAMETERS = 1_000;
@@ -36,9 +36,9 @@ final class Exchange implements Request {
     private byte[] body = {};
 
     /**
-     * Begins with a request whose headers have arrived.
+     * Creates a request whose headers have arrived.
      *
-     * @throws IllegalArgumentException if its address is not valid
+     * @throws IllegalArgumentException if the request's URL is not valid
      */
     Exchange(ByteConnection connection, HttpRequest head, Resources resources) {
         this.connection = connection;
@@ -49,7 +49,10 @@ final class Exchange implements Request {
         this.route = resources.route(head.method().name(), path);
     }
 
-    /** Decodes to one character for each byte: with UTF-8, Netty would silently replace bytes that are not valid. */
+    /**
+     * Returns a decoder that yields one character for each byte. With UTF-8, Netty would silently replace invalid
+     * bytes.
+     */
     private static QueryStringDecoder decoder(String text, boolean hasPath) {
         return new QueryStringDecoder(text, StandardCharsets.ISO_8859_1, hasPath, MOST_PARAMETERS, true);
     }
@@ -84,20 +87,20 @@ final class Exchange implements Request {
         return route.resource();
     }
 
-    /** Whether only the headers of the answer are wanted. */
+    /** Whether this is a HEAD request, whose response has no body. */
     boolean isHead() {
         return head.method().name().equals("HEAD");
     }
 
-    /** Whether the body is as long as that, or may become. */
+    /** Whether the body is longer than the given length, or is chunked and so of unknown length. */
     boolean hasBodyBeyond(int length) {
         return HttpUtil.isTransferEncodingChunked(head) || HttpUtil.getContentLength(head, 0L) > length;
     }
 
     /**
-     * Takes a part of the body.
+     * Appends a received part of the body.
      *
-     * @return false if it is longer than the resource allows
+     * @return false if the body becomes longer than the resource allows
      */
     boolean add(ByteBuf part) {
         if (arrived.size() + part.readableBytes() > resource().longestBody()) {
@@ -149,7 +152,7 @@ final class Exchange implements Request {
         if (type == null || !FORM.equalsIgnoreCase(type.toString().strip())) {
             return Map.of();
         }
-        // The decoder is for addresses, which end there.
+        // The decoder is meant for URLs, and would stop at a '#'.
         String text = new String(body, StandardCharsets.ISO_8859_1).replace("#", "%23");
         return utf8(decoder(text, false).parameters());
     }

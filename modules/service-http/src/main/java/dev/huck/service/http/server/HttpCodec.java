@@ -18,7 +18,7 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Netty's codec, which reads and writes HTTP in a channel that has no socket: the node's transport has that. */
+/** Decodes requests and encodes responses with Netty, in an embedded channel. The node's transport owns the socket. */
 final class HttpCodec {
     private static final int LONGEST_LINE = 4 << 10;
     private static final int LONGEST_HEADERS = 8 << 10;
@@ -29,24 +29,25 @@ final class HttpCodec {
                     .setMaxHeaderSize(LONGEST_HEADERS)),
             new HttpResponseEncoder());
 
-    /** Takes what the client has sent. */
+    /** Feeds bytes from the client into the decoder. */
     void received(ByteBuffer bytes) {
         channel.writeInbound(Unpooled.copiedBuffer(bytes));
     }
 
-    /** Returns the next part of a request, for the caller to release; null if more has to arrive. */
+    /** Returns the next decoded part of a request, which the caller must release, or null if more bytes are needed. */
     @Nullable
     Object next() {
         return channel.readInbound();
     }
 
-    /** Encodes the permission to send a body. */
+    /** Encodes a 100 Continue response, which tells the client to send the body. */
     void proceed(Consumer<ByteBuffer> out) {
         write(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE), out);
     }
 
     /**
-     * Encodes an answer, or the beginning of one that stays open. That one ends with the connection, so that events need no frames.
+     * Encodes a response, or the headers of a streaming response. A streaming response ends when the connection closes,
+     * so its events need no chunked encoding.
      *
      * @param keepAlive whether another request may follow
      */

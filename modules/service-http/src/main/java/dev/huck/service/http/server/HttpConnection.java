@@ -24,11 +24,14 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One client's requests, answered one after the other, until an answer stays open. */
+/** Handles the requests of one HTTP connection in order, until a streaming response takes over the connection. */
 final class HttpConnection implements ByteHandler {
     private static final Logger log = LoggerFactory.getLogger(HttpConnection.class);
 
-    /** How much longer than the first request the next one may take. Prometheus asks once a minute or more often. */
+    /**
+     * The idle timeout between requests, as a multiple of the first request's timeout. Prometheus scrapes at least once
+     * a minute.
+     */
     private static final int NEXT = 12;
 
     private final ByteConnection connection;
@@ -37,22 +40,22 @@ final class HttpConnection implements ByteHandler {
     private final long patience;
     private final HttpCodec codec = new HttpCodec();
 
-    /** The request whose body is arriving; null for none. */
+    /** The request whose body is arriving; null if there is none. */
     private @Nullable Exchange exchange;
 
-    /** Brings the rest of an answer that stays open; null for none. */
+    /** The producer of the current streaming response; null if there is none. */
     private @Nullable StreamSource source;
 
-    /** Requests, and long parts of their bodies. */
+    /** Counts the completely received requests, so that the timeout check can see progress. */
     private long arrived;
 
     private boolean isBusy;
     private boolean isClosed;
 
     /**
-     * Takes over a connection.
+     * Takes over a connection from the transport.
      *
-     * @param patience how long the client may take for its first request
+     * @param patience how long the client may take to send its first request
      */
     HttpConnection(ByteConnection connection, Resources resources, Duration patience) {
         this.connection = connection;
@@ -62,7 +65,10 @@ final class HttpConnection implements ByteHandler {
         expect(this.patience);
     }
 
-    /** Closes the connection if nothing is complete by then, so that half requests don't keep others out. */
+    /**
+     * Closes the connection unless a request is completed within the given time, so that partial requests can't use up
+     * connection slots.
+     */
     private void expect(long millis) {
         long before = arrived;
         CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run)
@@ -83,7 +89,7 @@ final class HttpConnection implements ByteHandler {
 
     @Override
     public synchronized void received(ByteBuffer bytes) {
-        if (!isClosed && source == null) { // a client that reads a stream sends nothing else
+        if (!isClosed && source == null) { // Input is ignored during a streaming response.
             codec.received(bytes);
             proceed();
         }
@@ -115,7 +121,7 @@ final class HttpConnection implements ByteHandler {
         }
     }
 
-    /** Takes what has arrived, as long as the client reads its answers. */
+    /** Processes the received input, as long as the client keeps reading its responses. */
     private void proceed() {
         while (!isBusy && !isClosed && source == null && connection.isWritable()) {
             Object next = codec.next();
@@ -129,7 +135,7 @@ final class HttpConnection implements ByteHandler {
                 ReferenceCountUtil.release(next);
             }
         }
-        connection.setReading(isClosed || source != null); // to notice when the client leaves
+        connection.setReading(isClosed || source != null); // Keep reading, to notice a disconnect.
     }
 
     private void take(Object part) {
@@ -155,7 +161,7 @@ final class HttpConnection implements ByteHandler {
         return Response.text(413, "a request's body may have up to " + resource.longestBody() / 1024 + " KiB here");
     }
 
-    /** Decides by the headers whether the body is wanted. */
+    /** Checks a request's headers, and either refuses the request or accepts its body. */
     private void begin(HttpRequest head) {
         if (head.decoderResult().isFailure()) {
             refuse(head, Response.text(400, "this is not a valid request, or its headers are longer than 8 KiB"));
@@ -212,8 +218,11 @@ final class HttpConnection implements ByteHandler {
         }
     }
 
-    /** Continues with a result, at once if it is there. Until then, nothing else from the client is read. */
-    @SuppressWarnings("FutureReturnValueIgnored") // nothing follows it
+    /**
+     * Runs the next step when a result is available, immediately if it already is. No further input is processed until
+     * then.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // The returned future is not needed.
     private <T> void after(CompletionStage<T> stage, Consumer<CompletableFuture<T>> next) {
         CompletableFuture<T> result = stage.toCompletableFuture();
         if (result.isDone()) {
@@ -245,7 +254,7 @@ final class HttpConnection implements ByteHandler {
         }
     }
 
-    /** Answers and closes, so that nothing that follows is taken for a request. */
+    /** Sends a response and closes the connection, so that the rest of the input is not mistaken for a new request. */
     private void refuse(HttpRequest head, Response answer) {
         write(head, answer, false);
     }
@@ -277,7 +286,10 @@ final class HttpConnection implements ByteHandler {
         }
     }
 
-    /** Touches nothing that has a lock, as what brings events has locks of its own. */
+    /**
+     * Writes directly to the connection without taking this class's lock, because event producers call it while holding
+     * their own locks.
+     */
     private record OpenStream(ByteConnection connection) implements Stream {
         @Override
         public void write(ByteBuffer bytes) {

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Recognises clients that speak HTTP/1, by their whole first line: {@code GET /x} could still be a command of Redis. */
+/**
+ * Recognises HTTP/1 clients by their complete first line, because the prefix {@code GET /x} could still be an inline
+ * Redis command.
+ */
 public final class HttpProtocol implements Protocol {
     private static final Pattern BEGINNING = Pattern.compile("[A-Z]{3,7} /");
     private static final int LONGEST_BEGINNING = 9;
@@ -17,10 +20,10 @@ public final class HttpProtocol implements Protocol {
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /** Of the transport's node; null before its first client. */
+    /** The routes of the transport's node; null until the first HTTP client connects. */
     private @Nullable Resources resources;
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by {@link java.util.ServiceLoader}. */
     public HttpProtocol() {}
 
     @Override

@@ -13,15 +13,15 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a connection's commands as the user that each request names. Proxies send requests of several users over one
- * connection.
+ * Logs a connection in as the user that each request names. This happens per request, because proxies send the requests
+ * of several users over one connection.
  */
 final class Login {
     private static final Response UNREADABLE = Response.error(Answer.of(
             new Result.Error("WRONGPASS this node only understands Basic authorization: a user and a password")));
 
     private final ByteConnection connection;
-    /** The header of the request before; null for none. */
+    /** The Authorization header with which the connection is logged in; null if there is none. */
     private @Nullable String current;
 
     Login(ByteConnection connection) {
@@ -29,11 +29,11 @@ final class Login {
     }
 
     /**
-     * Logs in as the user of a request.
+     * Logs the connection in as the user of a request.
      *
-     * @param authorization the header; null for none
-     * @param mustBeIn whether to make sure that the node lets this user in
-     * @return why not; empty if that is done
+     * @param authorization the request's Authorization header; null if it is absent
+     * @param mustBeIn whether to verify that the node accepts the user even if the header is unchanged
+     * @return the error response, or empty if the login succeeded
      */
     CompletionStage<Optional<Response>> as(@Nullable String authorization, boolean mustBeIn) {
         if (Objects.equals(authorization, current)) {
@@ -60,7 +60,7 @@ final class Login {
         Client client = connection.client();
         return client.ask(command)
                 .thenApply(answer ->
-                        // NOPERM means that the user is known.
+                        // NOPERM means that the user is authenticated.
                         answer.result() instanceof Result.Error error
                                         && !error.message().startsWith("NOPERM")
                                 ? Optional.of(Response.error(answer))

@@ -17,11 +17,11 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 
 /**
- * Passes a request on to the leader, which speaks HTTP too. Only administrators' requests come here, and rarely, so each
- * has a thread and a connection of its own.
+ * Forwards an HTTP request to the leader. Only rare administrative requests are forwarded, so each gets its own thread
+ * and connection.
  */
 final class Relay {
-    /** Says that a node has passed the request on, which happens once. */
+    /** This header marks a forwarded request, which is never forwarded again. */
     private static final String PASSED_ON = "huck-passed-on";
 
     private static final int MISDIRECTED = 421;
@@ -31,7 +31,10 @@ final class Relay {
 
     private Relay() {}
 
-    /** Returns the leader's response if this node's says that another one leads; else this node's. */
+    /**
+     * Forwards the request and returns the leader's response if this node refused it for not being the leader.
+     * Otherwise returns the refusal.
+     */
     static CompletionStage<Response> instead(Response refusal, Exchange request, ByteConnection connection) {
         Optional<String> leader = connection.node().status().leader();
         if (refusal.status() != MISDIRECTED || request.header(PASSED_ON).isPresent()) {
@@ -94,7 +97,7 @@ final class Relay {
         http.setConnectTimeout(CONNECT_MILLIS);
         http.setReadTimeout(ANSWER_MILLIS);
         http.setDoOutput(true);
-        http.setFixedLengthStreamingMode(request.body().length); // Else Java may send it a second time.
+        http.setFixedLengthStreamingMode(request.body().length); // Keeps the JDK from retrying the request.
         http.connect();
         return http;
     }

@@ -16,18 +16,18 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What is served where. */
+/** Routes each request to the resource for its path and method. */
 final class Resources {
     private static final Logger log = LoggerFactory.getLogger(Resources.class);
     private static final String ALL_BELOW = "/*";
 
-    /** The longest path first. */
+    /** The resources, ordered by descending path length, so that the longest match wins. */
     private final List<Map.Entry<String, Resource>> byPath;
 
     /**
-     * Creates the table.
+     * Creates the routing table.
      *
-     * @param byPath as from {@link ResourceProvider#open}
+     * @param byPath the resources by path, in the format of {@link ResourceProvider#open}
      */
     Resources(Map<String, Resource> byPath) {
         this.byPath = byPath.entrySet().stream()
@@ -37,7 +37,9 @@ final class Resources {
                 .toList();
     }
 
-    /** Everything that is on the path. A provider that fails keeps no other from being served. */
+    /**
+     * Loads the resources of all providers. A provider that fails is logged, and the other providers are still served.
+     */
     static Resources of(Node node) {
         Map<String, Resource> all = new TreeMap<>();
         for (ServiceLoader.Provider<ResourceProvider> each : providers()) {
@@ -58,7 +60,7 @@ final class Resources {
     }
 
     private static List<ServiceLoader.Provider<ResourceProvider>> providers() {
-        // If the application has its own module layer, that layer finds more than the class loader.
+        // If the application has its own module layer, that layer finds more providers than the class loader.
         ModuleLayer layer = Resources.class.getModule().getLayer();
         ServiceLoader<ResourceProvider> loader = layer == null || layer == ModuleLayer.boot()
                 ? ServiceLoader.load(ResourceProvider.class, Resources.class.getClassLoader())
@@ -69,7 +71,7 @@ final class Resources {
         return found;
     }
 
-    /** Returns what answers a request: a resource, or one that says why there is none. */
+    /** Returns the route to the matching resource, or to a fixed response for an unknown path or method. */
     Route route(String method, String path) {
         for (Map.Entry<String, Resource> each : byPath) {
             String own = each.getKey();
@@ -120,10 +122,10 @@ final class Resources {
     }
 
     /**
-     * Where a request goes.
+     * The result of routing a request.
      *
-     * @param resource answers it
-     * @param below what follows the resource's path
+     * @param resource the resource that handles the request
+     * @param below the part of the request's path after the resource's own path
      */
     record Route(Resource resource, String below) {}
 }

@@ -11,14 +11,17 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses what a web page of another site lets its reader's browser send. Such a page names its own site as the
- * {@code Origin}. Or it has given the node's address to a name of its own, and then the browser takes the node for that site; but
- * the name is in {@code Host}. Images and links name no origin, but the browser says that they come from elsewhere.
+ * Refuses requests that a web page of another site makes a visitor's browser send. Three headers reveal such requests.
+ * {@code Origin} names the other site. After DNS rebinding the origin matches, but {@code Host} has a name that is not
+ * the node's. Images and links send no origin, but {@code Sec-Fetch-Site} says that they come from another site.
  */
 final class Strangers {
     private static final Response FOREIGN = Response.text(403, "pages of other sites may not use this node");
 
-    /** A system property that has more names of this node, such as a load balancer's; else the variable below has them. */
+    /**
+     * This system property lists more host names of the node, such as a load balancer's. The environment variable below
+     * is the fallback.
+     */
     private static final String PROPERTY = "huck.http.names";
 
     private static final String VARIABLE = "HUCK_HTTP_NAMES";
@@ -26,9 +29,9 @@ final class Strangers {
     private Strangers() {}
 
     /**
-     * Returns why a request is refused; null if it is not.
+     * Returns the response that refuses a request, or null if the request is allowed.
      *
-     * @param changes whether it changes something. Others may be followed from a link
+     * @param changes whether the request modifies state; read-only requests may come from a link on another site
      */
     static @Nullable Response refusal(HttpHeaders headers, ByteConnection connection, boolean changes) {
         String host = headers.get(HttpHeaderNames.HOST, "");
@@ -40,7 +43,7 @@ final class Strangers {
         if (changes && !from.equals("none") && !from.equals("same-origin")) {
             return FOREIGN;
         }
-        // Browsers always name a host; simple health checks don't.
+        // Browsers always send a Host header; simple health checks may omit it.
         if (!host.isEmpty() && !isOurs(name(host), connection)) {
             return Response.text(
                     421,
@@ -54,19 +57,21 @@ final class Strangers {
         return origin.equalsIgnoreCase("http://" + host) || origin.equalsIgnoreCase("https://" + host);
     }
 
-    /** The page of a member whose node is gone asks the others. */
+    /** Whether an origin is a member's status page, which polls the other members when its own node is down. */
     private static boolean isMember(String origin, ByteConnection connection) {
         return connection.node().status().members().stream().anyMatch(member -> isAt(member.address(), origin));
     }
 
-    /** The host without a port. */
+    /** Returns the lower-case host name without the port. */
     private static String name(String host) {
         int port = host.lastIndexOf(':');
         String name = port > host.lastIndexOf(']') ? host.substring(0, port) : host;
         return name.toLowerCase(Locale.ROOT);
     }
 
-    /** Nobody can register a name without a dot, or an address. */
+    /**
+     * Whether a host name is safe from DNS rebinding. An attacker can't register an IP address or a name without a dot.
+     */
     private static boolean isOurs(String name, ByteConnection connection) {
         return name.indexOf('.') < 0
                 || NetUtil.isValidIpV4Address(name)

@@ -1,2 +1,2 @@
-/** Speaks HTTP with the clients of a node. */
+/** The HTTP server, which runs on connections that the node's transport hands over. */
 package dev.huck.service.http.server;

@@ -1,27 +1,27 @@
-// Changes to the cluster, for users who may make them. The page's node passes them on to the leader.
+// The dialog for administrative actions. The node that served the page forwards each action to the leader.
 
 import { Refused } from './source.js';
-import { byId, element, say } from './words.js';
+import { byId, element, setText } from './words.js';
 
 const CHOICES = {
-  transfer: ['Make it the leader', 'Takes a moment. Writes wait meanwhile.'],
-  snapshot: ['Take a snapshot', 'The log before it can then be shortened.'],
-  remove: ['Remove it', 'Then stop it. To add it again, start it with an empty directory.'],
-  add: ['Add it', 'The node must be running and belong to no cluster. It votes once it has caught up.'],
+  transfer: ['Transfer leadership', 'Makes this member the leader. Writes pause briefly.'],
+  snapshot: ['Take a snapshot', 'The log can then be compacted up to the snapshot.'],
+  remove: ['Remove member', 'Stop the node afterwards. To add it again, start it with an empty directory.'],
+  add: ['Add member', 'The node must be running and belong to no cluster. It votes once it has caught up.'],
 };
 
 let cluster = null;
 let source = null;
 
-function fits(change, member) {
+function isApplicable(change, member) {
   if (!source.mayChange?.has(change)) return false;
   if (change === 'add') return member === null;
   if (member === null) return false;
   if (change === 'snapshot') return member === cluster.node;
-  return change === 'transfer' ? member !== cluster.head?.address : cluster.members.length > 1;
+  return change === 'transfer' ? member !== cluster.leaderMember?.address : cluster.members.length > 1;
 }
 
-function choice(change, member) {
+function choiceRow(change, member) {
   const [title, about] = CHOICES[change];
   const row = element('p', 'choice');
   const button = element('button', change === 'remove' ? 'danger' : 'main', title);
@@ -38,30 +38,30 @@ async function run(change, member, title) {
   }
   const buttons = [...byId('choices').querySelectorAll('button')];
   buttons.forEach((button) => (button.disabled = true));
-  say(byId('outcome'), `${title} …`);
+  setText(byId('outcome'), `${title} …`);
   try {
     await source.change(change, member);
-    say(byId('outcome'), 'Done.');
+    setText(byId('outcome'), 'Done.');
   } catch (problem) {
-    say(byId('outcome'), `${problem instanceof Refused ? 'Not done' : 'May have been done'}: ${problem.message}`);
+    setText(byId('outcome'), `${problem instanceof Refused ? 'Not done' : 'May have been done'}: ${problem.message}`);
   } finally {
     buttons.forEach((button) => (button.disabled = false));
   }
 }
 
-/** Opens the dialog for a member; null for a new one. */
+/** Opens the dialog for a member, or for adding a member if the argument is null. */
 export function manage(member) {
-  say(byId('subject'), member ?? 'Add a member');
-  say(byId('outcome'), '');
-  say(byId('about'), '');
+  setText(byId('subject'), member ?? 'Add a member');
+  setText(byId('outcome'), '');
+  setText(byId('about'), '');
   byId('which').hidden = member !== null;
-  const fitting = source.isHome ? Object.keys(CHOICES).filter((change) => fits(change, member)) : [];
-  byId('choices').replaceChildren(...fitting.map((change) => choice(change, member)));
-  if (!fitting.length) {
+  const applicable = source.isHome ? Object.keys(CHOICES).filter((change) => isApplicable(change, member)) : [];
+  byId('choices').replaceChildren(...applicable.map((change) => choiceRow(change, member)));
+  if (!applicable.length) {
     const elsewhere = source.isHome ? member : cluster.node;
     const link = element('a', '', `open the page of ${elsewhere}`);
     link.href = `${location.protocol}//${elsewhere}/`;
-    const why = source.isHome ? 'There is nothing to change from here' : `${location.host} does not answer`;
+    const why = source.isHome ? 'No action is available on this page' : `${location.host} is not responding`;
     byId('about').replaceChildren(`${why}: `, link, '.');
     byId('which').hidden = true;
   }
@@ -73,7 +73,7 @@ export function listenToChanges(from) {
   byId('add').addEventListener('click', () => manage(null));
   byId('address').addEventListener('keydown', (event) => {
     if (event.key === 'Enter') {
-      event.preventDefault(); // which would close the dialog
+      event.preventDefault(); // Enter would otherwise close the dialog.
       byId('choices').querySelector('button')?.click();
     }
   });

@@ -1,17 +1,17 @@
-// Which node led when, and what else has happened, as the node that answers remembers it.
+// Shows the leader history and the recent events of the node that is being polled.
 
-import { byId, clock, element, plural, say, span } from './words.js';
+import { byId, clock, element, plural, setText, span } from './words.js';
 
-const LONGEST = 10 * 60_000;
-const SHORTEST = 60_000;
-const FEW = 8;
+const MAX_TIMELINE_MILLIS = 10 * 60_000;
+const MIN_TIMELINE_MILLIS = 60_000;
+const COLLAPSED_EVENT_COUNT = 8;
 
 let showAll = false;
 let lastEvents = '';
 let lastReigns = '';
 
-/** From when to when somebody led, or nobody. */
-function reignsOf(events, now) {
+/** Returns the periods in which one member was the leader, and the periods without a leader. */
+function leaderPeriods(events, now) {
   const reigns = [];
   for (const event of events.filter((each) => each.leader !== undefined)) {
     const before = reigns.at(-1);
@@ -19,36 +19,36 @@ function reignsOf(events, now) {
     if (before) before.to = event.time;
     reigns.push({ leader: event.leader, term: event.term, from: event.time, to: now });
   }
-  return reigns.filter((reign) => reign.to > now - LONGEST).map((reign) => ({ ...reign, from: Math.max(reign.from, now - LONGEST) }));
+  return reigns.filter((reign) => reign.to > now - MAX_TIMELINE_MILLIS).map((reign) => ({ ...reign, from: Math.max(reign.from, now - MAX_TIMELINE_MILLIS) }));
 }
 
-function showReigns(events, now, name, members) {
-  const reigns = reignsOf(events, now);
-  const shown = Math.max(SHORTEST, now - (reigns[0]?.from ?? now));
-  const picture = JSON.stringify(reigns.map((reign) => [reign.leader, reign.term, Math.round((now - reign.from) / 2000)]));
-  if (picture === lastReigns) return;
-  lastReigns = picture;
+function showLeaderHistory(events, now, name, members) {
+  const reigns = leaderPeriods(events, now);
+  const shown = Math.max(MIN_TIMELINE_MILLIS, now - (reigns[0]?.from ?? now));
+  const renderKey = JSON.stringify(reigns.map((reign) => [reign.leader, reign.term, Math.round((now - reign.from) / 2000)]));
+  if (renderKey === lastReigns) return;
+  lastReigns = renderKey;
   byId('reigns').replaceChildren(
     ...reigns.map((reign) => {
       const part = element('span', reign.leader ? `reign tone${members.indexOf(reign.leader) % 4}` : 'nobody');
       part.style.left = `${(1 - (now - reign.from) / shown) * 100}%`;
       part.style.width = `${((reign.to - reign.from) / shown) * 100}%`;
-      part.title = `${reign.leader || 'nobody'}, term ${reign.term}, for ${span(reign.to - reign.from)}`;
+      part.title = `${reign.leader || 'no leader'}, term ${reign.term}, for ${span(reign.to - reign.from)}`;
       if (reign.leader && reign.to - reign.from > shown / 12) part.textContent = name(reign.leader);
       return part;
     }),
   );
   const changes = reigns.filter((reign) => reign.leader).length - 1;
-  say(byId('changes'), `${changes > 0 ? plural(changes, 'change') : 'No change'} of leader in the last ${span(shown)}.`);
-  say(byId('since'), `${span(shown)} ago`);
+  setText(byId('changes'), `${changes > 0 ? plural(changes, 'change') : 'No change'} of leader in the last ${span(shown)}.`);
+  setText(byId('since'), `${span(shown)} ago`);
 }
 
 function showEvents(events) {
   const list = byId('events');
-  const newest = [...events].reverse().slice(0, showAll ? events.length : FEW);
-  const picture = newest.map((event) => event.number).join();
-  if (picture !== lastEvents) {
-    lastEvents = picture;
+  const newest = [...events].reverse().slice(0, showAll ? events.length : COLLAPSED_EVENT_COUNT);
+  const renderKey = newest.map((event) => event.number).join();
+  if (renderKey !== lastEvents) {
+    lastEvents = renderKey;
     list.replaceChildren(
       ...newest.map((event) => {
         const item = element('li', event.bad ? 'bad' : '');
@@ -59,13 +59,13 @@ function showEvents(events) {
       }),
     );
   }
-  byId('more').hidden = events.length <= FEW;
-  say(byId('more'), showAll ? 'Show fewer' : `Show all ${events.length}`);
+  byId('more').hidden = events.length <= COLLAPSED_EVENT_COUNT;
+  setText(byId('more'), showAll ? 'Show fewer' : `Show all ${events.length}`);
 }
 
 export function showHistory(state, events, name) {
-  say(byId('witness'), `of ${state.node}`);
-  showReigns(events, state.time, name, state.members.map((member) => member.address));
+  setText(byId('witness'), `of ${state.node}`);
+  showLeaderHistory(events, state.time, name, state.members.map((member) => member.address));
   showEvents(events);
 }
 

@@ -1,30 +1,30 @@
-// Asks again and again, more often during an election, and shows what comes.
+// Polls the cluster's status, more often during an election, and renders the result.
 
 import { listenToChanges, manage, showChanges } from './changes.js';
 import { listenToHistory, showHistory } from './history.js';
 import { showMembers } from './members.js';
 import { showRing } from './ring.js';
 import { Denied, Source } from './source.js';
-import { paceOf, showSummary, understand } from './summary.js';
-import { byId, clock, say, shortener } from './words.js';
+import { metricsOf, showSummary, mergeReports } from './summary.js';
+import { byId, clock, setText, shortener } from './words.js';
 
-const CALM = 500;
-const ELECTION = 100;
+const POLL_INTERVAL_MILLIS = 500;
+const ELECTION_POLL_INTERVAL_MILLIS = 100;
 
 const source = new Source();
 let timer = 0;
-let heard = 0;
+let lastResponseTime = 0;
 
 function show(state) {
-  const cluster = understand(state);
+  const cluster = mergeReports(state);
   const name = shortener(state.members.map((member) => member.address));
-  const pace = paceOf(cluster);
-  showSummary(cluster, pace, name);
+  const metrics = metricsOf(cluster);
+  showSummary(cluster, metrics, name);
   showRing(cluster, name);
   showChanges(cluster);
-  showMembers(cluster, pace, source.mayChange?.size > 0, manage);
+  showMembers(cluster, metrics, source.mayChange?.size > 0, manage);
   showHistory(state, source.events, name);
-  return cluster.head ? CALM : ELECTION;
+  return cluster.leaderMember ? POLL_INTERVAL_MILLIS : ELECTION_POLL_INTERVAL_MILLIS;
 }
 
 function reveal(part) {
@@ -34,21 +34,21 @@ function reveal(part) {
 
 function notice(text) {
   byId('notice').hidden = !text;
-  say(byId('notice'), text);
+  setText(byId('notice'), text);
   byId('cluster').classList.toggle('old', Boolean(text) && !source.isAnswered);
 }
 
-async function round() {
+async function poll() {
   clearTimeout(timer);
-  let pause = CALM;
+  let pause = POLL_INTERVAL_MILLIS;
   try {
     const state = await source.ask();
     source.isAnswered = true;
-    heard = Date.now();
+    lastResponseTime = Date.now();
     reveal('cluster');
     pause = show(state);
-    say(byId('source'), `as ${state.node} sees it`);
-    notice(source.isHome ? '' : `${location.host} does not answer. This is what ${state.node} reports.`);
+    setText(byId('source'), `reported by ${state.node}`);
+    notice(source.isHome ? '' : `${location.host} is not responding. Showing the status from ${state.node}.`);
     byId('leave').hidden = !source.authorization;
   } catch (problem) {
     if (problem instanceof Denied) {
@@ -56,17 +56,17 @@ async function round() {
       return;
     }
     source.isAnswered = false;
-    notice(heard ? `No member answers. This is the state at ${clock.format(heard)}.` : `${location.host} does not answer.`);
+    notice(lastResponseTime ? `No member is responding. Showing the status as of ${clock.format(lastResponseTime)}.` : `${location.host} is not responding.`);
   }
-  if (!document.hidden) timer = setTimeout(round, pause);
+  if (!document.hidden) timer = setTimeout(poll, pause);
 }
 
 function askForPassword(refusal) {
   source.logout();
   reveal('login');
   notice('');
-  say(byId('source'), location.host);
-  say(byId('refused'), refusal && `Login refused: ${refusal}`);
+  setText(byId('source'), location.host);
+  setText(byId('refused'), refusal && `Login refused: ${refusal}`);
   byId('leave').hidden = true;
   byId(refusal ? 'password' : 'user').focus();
 }
@@ -75,13 +75,13 @@ byId('login').addEventListener('submit', (event) => {
   event.preventDefault();
   source.login(byId('user').value, byId('password').value);
   byId('password').value = '';
-  round();
+  poll();
 });
 byId('leave').addEventListener('click', () => {
   source.logout();
-  round();
+  poll();
 });
-document.addEventListener('visibilitychange', () => document.hidden || round());
+document.addEventListener('visibilitychange', () => document.hidden || poll());
 listenToChanges(source);
 listenToHistory(source);
-round();
+poll();

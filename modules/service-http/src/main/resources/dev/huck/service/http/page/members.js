@@ -1,13 +1,13 @@
-// A row for each member, with its log as a bar. All bars have the same scale, so that that of a member that lags is shorter.
+// Shows a row for each member, with its log as a bar. All bars have the same scale, so a lagging member's bar is shorter.
 
-import { byId, count, duration, element, plural, say } from './words.js';
+import { byId, count, duration, element, plural, setText } from './words.js';
 
-/** Where the bar stops to show all entries of the past, and begins to magnify the last ones. The style draws a gap there. */
+/** The fraction of the bar that shows the older entries. The rest magnifies the latest entries, after a gap drawn by CSS. */
 const FOLD = 0.2;
 
 const rows = new Map();
 
-/** How many of the last entries to magnify: all that somebody lacks, and at least 200. */
+/** Returns how many of the latest entries to magnify: enough to show every member's lag, and at least 200. */
 function magnified(cluster, end) {
   const behind = cluster.present.map((member) => end - (member.applied_index ?? end));
   let size = 200;
@@ -52,39 +52,39 @@ function addRow(address, manage) {
   bar.append(...parts);
   const numbers = element('span', 'numbers');
   log.append(bar, numbers);
-  const behind = cell(row, '', 'Behind');
-  const answers = cell(row, '', 'Answers in');
+  const behind = cell(row, '', 'Lag');
+  const roundTrip = cell(row, '', 'Round trip');
   const sync = cell(row, '', 'Disk sync');
-  const button = element('button', '', 'Change');
-  button.setAttribute('aria-label', `Change ${address}`);
+  const button = element('button', '', 'Manage');
+  button.setAttribute('aria-label', `Manage ${address}`);
   button.addEventListener('click', () => manage(address));
   cell(row, 'does', '').append(button);
-  return { row, role, id, bar, parts, numbers, behind, answers, sync, button };
+  return { row, role, id, bar, parts, numbers, behind, roundTrip, sync, button };
 }
 
 function roleOf(member, cluster) {
-  if (member.isSilent) return ['silent', 'does not answer'];
-  if (member === cluster.head) return ['leader', 'leads'];
-  if (member.stopping) return ['silent', 'stops'];
-  if (member.recovering) return ['candidate', 'gets lost entries back'];
-  if (member.role === 'candidate') return ['candidate', 'stands for election'];
+  if (member.isSilent) return ['silent', 'is not responding'];
+  if (member === cluster.leaderMember) return ['leader', 'leader'];
+  if (member.stopping) return ['silent', 'shutting down'];
+  if (member.recovering) return ['candidate', 'recovering lost entries'];
+  if (member.role === 'candidate') return ['candidate', 'candidate'];
   const voting = {
     learner: 'learner, does not vote',
-    joining: 'joins once it has caught up',
+    joining: 'becomes a voter once it has caught up',
     leaving: 'leaves once others have caught up',
-    outgoing: 'leaves',
-    incoming: 'joins',
-    retreating: 'gives up its vote',
-    demoted: 'gives up its vote',
+    outgoing: 'leaving',
+    incoming: 'joining',
+    retreating: 'becoming a learner',
+    demoted: 'becoming a learner',
   };
-  return ['', voting[member.voting] ?? 'follows'];
+  return ['', voting[member.voting] ?? 'follower'];
 }
 
 function showLog(row, member, ruler) {
   const { snapshot_index: snapshot, applied_index: applied, commit_index: committed, last_index: last } = member;
   if (last === undefined) {
     row.parts.forEach((part) => (part.style.width = '0'));
-    say(row.numbers, member.isSilent ? 'nothing is known of its log' : 'tells its log once all members run this version');
+    setText(row.numbers, member.isSilent ? 'log position unknown' : 'log position is reported once all members are upgraded');
     return;
   }
   let from = 0;
@@ -95,13 +95,13 @@ function showLog(row, member, ruler) {
     from = to;
   });
   const more = (n, what) => (n > 0 ? `, ${count(n)} ${what}` : '');
-  say(
+  setText(
     row.numbers,
-    `${member.isSilent ? 'last known: ' : ''}applied ${count(applied)}${more(committed - applied, 'committed')}${more(last - committed, 'not yet')}, ${snapshot ? `snapshot ${count(snapshot)}` : 'no snapshot'}`,
+    `${member.isSilent ? 'last known: ' : ''}applied ${count(applied)}${more(committed - applied, 'more committed')}${more(last - committed, 'uncommitted')}, ${snapshot ? `snapshot ${count(snapshot)}` : 'no snapshot'}`,
   );
 }
 
-export function showMembers(cluster, pace, mayChange, manage) {
+export function showMembers(cluster, metrics, mayChange, manage) {
   const body = byId('members').tBodies[0];
   for (const [address, { row }] of rows) {
     if (!cluster.members.some((member) => member.address === address)) {
@@ -110,7 +110,7 @@ export function showMembers(cluster, pace, mayChange, manage) {
     }
   }
   const ruler = scale(cluster);
-  const target = cluster.head?.commit_index;
+  const target = cluster.leaderMember?.commit_index;
   for (const member of cluster.members) {
     if (!rows.has(member.address)) {
       rows.set(member.address, addRow(member.address, manage));
@@ -119,16 +119,16 @@ export function showMembers(cluster, pace, mayChange, manage) {
     const row = rows.get(member.address);
     const [type, role] = roleOf(member, cluster);
     row.role.className = `role ${type}`;
-    say(row.role, role);
-    say(row.id, member.id === member.address ? '' : member.id);
+    setText(row.role, role);
+    setText(row.id, member.id === member.address ? '' : member.id);
     row.row.classList.toggle('gone', member.isSilent);
     showLog(row, member, ruler);
     const lag = Math.max(0, target - member.applied_index);
-    say(row.behind, Number.isNaN(lag) || member.isSilent ? '–' : plural(lag, 'entry', 'entries'));
-    say(row.answers, member.isSilent ? '–' : member.address === cluster.node ? 'itself' : duration(member.answer_nanos));
-    say(row.sync, member.isSilent ? '–' : duration(pace.sync(member.address)));
+    setText(row.behind, Number.isNaN(lag) || member.isSilent ? '–' : plural(lag, 'entry', 'entries'));
+    setText(row.roundTrip, member.isSilent ? '–' : member.address === cluster.node ? 'this node' : duration(member.answer_nanos));
+    setText(row.sync, member.isSilent ? '–' : duration(metrics.sync(member.address)));
     row.button.hidden = !mayChange;
     row.bar.classList.toggle('folded', ruler.size < ruler.end);
   }
-  say(byId('scale'), ruler.size < ruler.end ? `Right of the gap: the last ${count(ruler.size)} entries.` : '');
+  setText(byId('scale'), ruler.size < ruler.end ? `Right of the gap: the last ${count(ruler.size)} entries.` : '');
 }

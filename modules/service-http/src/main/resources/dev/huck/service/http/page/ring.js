@@ -1,4 +1,4 @@
-// The members on a ring: the leader, candidates and their votes. Only a picture; the table says the same in words.
+// Draws the members on a ring, with the leader, the candidates and their votes. The members table has the same data as text.
 
 import { byId } from './words.js';
 
@@ -19,7 +19,7 @@ function place(i, all) {
   return { x: CENTRE.x + RADIUS.x * Math.cos(angle), y: CENTRE.y + RADIUS.y * Math.sin(angle) };
 }
 
-/** A line between two circles that touches neither. */
+/** Draws a line between two members' circles, leaving a gap at each end. */
 function line(from, to, type, parent) {
   const length = Math.hypot(to.x - from.x, to.y - from.y);
   const step = { x: ((to.x - from.x) / length) * (SIZE + 7), y: ((to.y - from.y) / length) * (SIZE + 7) };
@@ -30,21 +30,21 @@ function line(from, to, type, parent) {
 let last = '';
 
 export function showRing(cluster, name) {
-  const { members, head, candidates } = cluster;
-  const kind = (member) => (member.isSilent ? 'silent' : member === head ? 'leader' : member.role);
-  const picture = JSON.stringify([
+  const { members, leaderMember, candidates } = cluster;
+  const kind = (member) => (member.isSilent ? 'silent' : member === leaderMember ? 'leader' : member.role);
+  const renderKey = JSON.stringify([
     members.map((member) => [member.address, kind(member), member.term]),
     candidates.map((each) => each.votes.map((vote) => vote.address)),
   ]);
-  if (picture === last) return;
-  last = picture;
+  if (renderKey === last) return;
+  last = renderKey;
 
   const ring = byId('ring');
   ring.replaceChildren();
   const places = new Map(members.map((member, i) => [member.address, place(i, members.length)]));
   if (members.length > 1) draw('ellipse', { class: 'orbit', cx: CENTRE.x, cy: CENTRE.y, rx: RADIUS.x, ry: RADIUS.y }, ring);
   for (const member of members) {
-    if (head && member !== head && !member.isSilent) line(places.get(head.address), places.get(member.address), 'follows', ring);
+    if (leaderMember && member !== leaderMember && !member.isSilent) line(places.get(leaderMember.address), places.get(member.address), 'follows', ring);
   }
   for (const candidate of candidates) {
     for (const voter of candidate.votes) {
@@ -54,7 +54,7 @@ export function showRing(cluster, name) {
   for (const member of members) {
     const { x, y } = places.get(member.address);
     const node = draw('g', { class: `node ${kind(member)}` }, ring);
-    if (member === head) draw('circle', { class: 'halo', cx: x, cy: y, r: SIZE + 5 }, node);
+    if (member === leaderMember) draw('circle', { class: 'halo', cx: x, cy: y, r: SIZE + 5 }, node);
     draw('circle', { cx: x, cy: y, r: SIZE }, node);
     draw('text', { class: 'term', x, y: y + 6 }, node).textContent = member.isSilent ? '✕' : (member.term ?? '');
     draw('text', { class: 'who', x, y: y + SIZE + 20 }, node).textContent = name(member.address);

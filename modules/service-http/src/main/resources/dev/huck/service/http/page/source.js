@@ -1,21 +1,21 @@
-// Asks the node for the cluster. If it is gone, the other members that it has named go on.
+// Fetches the cluster's status from the node that served the page, or from the other members if that node is down.
 
-const PATIENCE = 2500;
+const POLL_TIMEOUT_MILLIS = 2500;
 
-/** The user may not see the cluster. */
+/** The user is not allowed to see the cluster's status. */
 export class Denied extends Error {}
 
-/** A change was certainly not made. */
+/** An administrative action was definitely not performed. */
 export class Refused extends Error {}
 
 export class Source {
   home = location.origin;
   at = location.origin;
   authorization = null;
-  mayChange = null; // known after the first answer
+  mayChange = null; // the actions that the user may perform; known after the first response
   members = [];
   events = [];
-  isAnswered = false; // by the node that was asked last
+  isAnswered = false; // whether the latest poll got a response
 
   login(user, password) {
     const both = new TextEncoder().encode(`${user || 'default'}:${password}`);
@@ -33,54 +33,54 @@ export class Source {
     return this.at === this.home;
   }
 
-  /** What the first member says that answers. */
+  /** Returns the cluster's status from the first member that responds. */
   async ask() {
     const others = this.members.map((address) => `${location.protocol}//${address}`);
     for (const origin of new Set([this.at, this.home, ...others])) {
       try {
         const state = await this.#askAt(origin);
-        if (!this.isHome) this.#lookHome();
+        if (!this.isHome) this.#probeHome();
         return state;
       } catch (problem) {
         if (problem instanceof Denied) throw problem;
       }
     }
-    throw new Error('nobody answers');
+    throw new Error('no member is responding');
   }
 
   async #askAt(origin) {
-    // A node that was away may have started again, and then counts its events anew.
-    const goesOn = origin === this.at && this.isAnswered;
-    const after = (goesOn && this.events.at(-1)?.number) || 0;
+    // A node that was unreachable may have restarted, and then numbers its events from the start again.
+    const isSameNode = origin === this.at && this.isAnswered;
+    const after = (isSameNode && this.events.at(-1)?.number) || 0;
     const rights = this.mayChange === null && origin === this.home ? '&rights' : '';
-    const response = await this.#fetch(`${origin}/page/cluster?after=${after}${rights}`, PATIENCE);
+    const response = await this.#fetch(`${origin}/page/cluster?after=${after}${rights}`, POLL_TIMEOUT_MILLIS);
     if (response.status === 401) throw new Denied(this.authorization ? await response.text() : '');
     if (!response.ok) throw new Error(response.statusText);
     const state = await response.json();
     this.at = origin;
     if (state.may) this.mayChange = new Set(state.may.map((each) => each.change));
-    if (!goesOn || state.newest < after) this.events = [];
+    if (!isSameNode || state.newest < after) this.events = [];
     this.events = [...this.events, ...state.events].slice(-200);
     this.members = state.members.map((member) => member.address);
     return state;
   }
 
-  /** Returns to the page's own node once it is back. */
-  async #lookHome() {
-    if (this.looking) return;
-    this.looking = true;
+  /** Switches back to the node that served the page, once that node responds again. */
+  async #probeHome() {
+    if (this.isProbingHome) return;
+    this.isProbingHome = true;
     try {
-      await this.#fetch(`${this.home}/page/cluster?after=${Number.MAX_SAFE_INTEGER}`, PATIENCE);
+      await this.#fetch(`${this.home}/page/cluster?after=${Number.MAX_SAFE_INTEGER}`, POLL_TIMEOUT_MILLIS);
       this.at = this.home;
       this.events = [];
     } catch {
-      // Still gone.
+      // The node is still unreachable.
     } finally {
-      this.looking = false;
+      this.isProbingHome = false;
     }
   }
 
-  /** Only the page's own node takes changes from it. */
+  /** Sends an administrative action to the node that served the page. Other members would refuse it as cross-origin. */
   async change(change, member) {
     const response = await this.#fetch(`${this.home}/page/change`, 130_000, {
       method: 'POST',
@@ -91,9 +91,9 @@ export class Source {
     if (!response.ok) throw new Refused(text || response.statusText);
   }
 
-  #fetch(url, patience, more = {}) {
-    // Without the browser's own credentials, it does not ask for a password in a window of its own.
+  #fetch(url, timeoutMillis, more = {}) {
+    // Omitting the browser's credentials keeps the browser from showing its own password dialog.
     const headers = this.authorization ? { authorization: this.authorization } : {};
-    return fetch(url, { credentials: 'omit', cache: 'no-store', signal: AbortSignal.timeout(patience), headers, ...more });
+    return fetch(url, { credentials: 'omit', cache: 'no-store', signal: AbortSignal.timeout(timeoutMillis), headers, ...more });
   }
 }

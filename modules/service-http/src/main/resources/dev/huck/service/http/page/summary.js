@@ -1,21 +1,21 @@
-// The cluster in a sentence, and its pace.
+// Shows the headline with the cluster's state, and its throughput and latency.
 
-import { byId, count, duration, element, plural, say } from './words.js';
+import { byId, count, duration, element, plural, setText } from './words.js';
 
-const SILENT = 1500;
-const WINDOW = 5000;
+const UNRESPONSIVE_AFTER_MILLIS = 1500;
+const SAMPLE_WINDOW_MILLIS = 5000;
 
 const lastKnown = new Map();
 
-/** What a member says, or what it said before it fell silent. */
-function hear(member) {
-  if (member.heard < SILENT) lastKnown.set(member.address, member);
-  return { ...lastKnown.get(member.address), ...member, isSilent: !(member.heard < SILENT) };
+/** Returns a member's current report, or its last report if the member has stopped responding. */
+function withLastKnown(member) {
+  if (member.heard < UNRESPONSIVE_AFTER_MILLIS) lastKnown.set(member.address, member);
+  return { ...lastKnown.get(member.address), ...member, isSilent: !(member.heard < UNRESPONSIVE_AFTER_MILLIS) };
 }
 
-/** What the members say, put together. */
-export function understand(state) {
-  const members = state.members.map(hear).sort((a, b) => a.address.localeCompare(b.address, 'en', { numeric: true }));
+/** Combines the members' reports into one view of the cluster. */
+export function mergeReports(state) {
+  const members = state.members.map(withLastKnown).sort((a, b) => a.address.localeCompare(b.address, 'en', { numeric: true }));
   const present = members.filter((member) => !member.isSilent);
   const term = Math.max(state.term, ...present.map((member) => member.term ?? 0));
   const newest = (role) => present.filter((member) => member.role === role && (member.term ?? term) === term);
@@ -24,18 +24,18 @@ export function understand(state) {
   for (const candidate of candidates) {
     candidate.votes = present.filter((member) => member.vote === candidate.address && member.term === term);
   }
-  return { ...state, members, present, term, voters, candidates, head: newest('leader')[0] };
+  return { ...state, members, present, term, voters, candidates, leaderMember: newest('leader')[0] };
 }
 
 function headline(cluster, name) {
-  const { members, present, voters, candidates, head, term } = cluster;
+  const { members, present, voters, candidates, leaderMember, term } = cluster;
   const silent = members.filter((member) => member.isSilent).map((member) => name(member.address));
   const inTerm = `Term ${count(term)}`;
-  if (!members.length) return ['This node belongs to no cluster yet', 'Add it on the page of a cluster’s leader.'];
+  if (!members.length) return ['This node belongs to no cluster yet', 'Add this node on the status page of a cluster’s leader.'];
   const absent = silent.length
-    ? `${silent.join(' and ')} ${silent.length === 1 ? 'does' : 'do'} not answer`
-    : members.length === 1 ? 'a cluster of one' : `all ${members.length} members answer`;
-  if (head) return [`${head.address} leads`, `${inTerm}, ${absent}.`];
+    ? `${silent.join(' and ')} ${silent.length === 1 ? 'is' : 'are'} not responding`
+    : members.length === 1 ? 'single-node cluster' : `all ${members.length} members are responding`;
+  if (leaderMember) return [`${leaderMember.address} is the leader`, `${inTerm}, ${absent}.`];
   const needed = Math.floor(voters.length / 2) + 1;
   const there = voters.filter((member) => present.includes(member)).length;
   if (there < needed) {
@@ -50,7 +50,7 @@ function headline(cluster, name) {
 
 const samples = [];
 
-/** The mean of a kind of duration over the last seconds. */
+/** Returns the count and mean duration of one kind of operation between two samples. */
 function mean(now, before, kind, nanos) {
   let number = 0;
   let sum = 0;
@@ -64,11 +64,11 @@ function mean(now, before, kind, nanos) {
   return { number, nanos: sum / number };
 }
 
-export function paceOf(cluster) {
+export function metricsOf(cluster) {
   const now = { time: cluster.time, members: new Map(cluster.present.map((each) => [each.address, each])) };
-  if (samples.length && now.time < samples.at(-1).time) samples.length = 0; // another node's clock
+  if (samples.length && now.time < samples.at(-1).time) samples.length = 0; // The samples came from a node with a different clock.
   samples.push(now);
-  while (samples.length > 2 && now.time - samples[1].time >= WINDOW) samples.shift();
+  while (samples.length > 2 && now.time - samples[1].time >= SAMPLE_WINDOW_MILLIS) samples.shift();
   const before = samples[0];
   const seconds = (now.time - before.time) / 1000;
   const commands = mean(now, before, 'commands', 'command_nanos');
@@ -85,7 +85,7 @@ export function paceOf(cluster) {
 
 const shown = new Map();
 
-function figure(name, value) {
+function showMetric(name, value) {
   let where = shown.get(name);
   if (!where) {
     const pair = element('div');
@@ -94,16 +94,16 @@ function figure(name, value) {
     byId('pace').append(pair);
     shown.set(name, where);
   }
-  say(where, value);
+  setText(where, value);
 }
 
-export function showSummary(cluster, pace, name) {
+export function showSummary(cluster, metrics, name) {
   const [title, detail] = headline(cluster, name);
-  say(byId('headline'), title);
-  say(byId('detail'), detail);
-  byId('headline').className = cluster.head ? '' : 'open';
+  setText(byId('headline'), title);
+  setText(byId('detail'), detail);
+  byId('headline').className = cluster.leaderMember ? '' : 'open';
   document.title = `${title} – Huck`;
-  figure('Commands a second', pace.rate < 10 ? String(Math.round(pace.rate * 10) / 10) : count(Math.round(pace.rate)));
-  figure('A command takes', duration(pace.command));
-  figure('A commit takes', duration(pace.commit));
+  showMetric('Commands per second', metrics.rate < 10 ? String(Math.round(metrics.rate * 10) / 10) : count(Math.round(metrics.rate)));
+  showMetric('Command latency', duration(metrics.command));
+  showMetric('Commit latency', duration(metrics.commit));
 }

@@ -1,4 +1,4 @@
-// Numbers and names for people, and elements without markup: whatever text comes in stays text.
+// Formats numbers and addresses, and creates DOM elements. Text is only ever set as text content, never parsed as markup.
 
 const counts = new Intl.NumberFormat('en');
 
@@ -8,7 +8,7 @@ export const count = (n) => counts.format(n);
 
 export const plural = (n, one, many = `${one}s`) => `${count(n)} ${n === 1 ? one : many}`;
 
-/** A duration in nanoseconds, in two digits. */
+/** Formats a duration in nanoseconds with about two significant digits. */
 export function duration(nanos) {
   if (!Number.isFinite(nanos)) return '–';
   const millis = nanos / 1e6;
@@ -17,7 +17,7 @@ export function duration(nanos) {
   return millis < 1000 ? `${millis < 10 ? millis.toFixed(1) : Math.round(millis)} ms` : `${(millis / 1000).toFixed(1)} s`;
 }
 
-/** A longer one in milliseconds: how long ago something was. */
+/** Formats a longer duration in milliseconds as seconds, minutes, hours or days. */
 export function span(millis) {
   const seconds = Math.max(0, Math.round(millis / 1000));
   if (seconds < 60) return `${seconds} s`;
@@ -27,7 +27,7 @@ export function span(millis) {
   return hours < 48 ? `${hours} h ${minutes % 60} min` : `${Math.floor(hours / 24)} days`;
 }
 
-/** Leaves out what all addresses have in common: the host, or the port. */
+/** Returns a function that shortens an address by omitting the host or port that all addresses share. */
 export function shortener(addresses) {
   const parts = addresses.map((address) => [address.slice(0, address.lastIndexOf(':')), address.slice(address.lastIndexOf(':'))]);
   const same = (i) => parts.every((each) => each[i] === parts[0][i]);
@@ -46,7 +46,7 @@ export function element(tag, type = '', text = '') {
   return made;
 }
 
-/** Leaves what is the same alone, so that nobody loses a selection and screen readers stay quiet. */
-export function say(where, text) {
+/** Sets an element's text only if it differs, so that a text selection survives and screen readers do not repeat it. */
+export function setText(where, text) {
   if (where.textContent !== text) where.textContent = text;
 }

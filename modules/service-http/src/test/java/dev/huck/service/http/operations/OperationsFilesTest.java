@@ -23,11 +23,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The files in {@code deploy}, which are for systems that run elsewhere. */
+/** Tests the Prometheus and Grafana files in {@code deploy}. */
 class OperationsFilesTest {
     private static final Path OPS = Path.of(System.getProperty("huck.home"), "deploy");
 
-    /** A rule for a metric that does not exist never fires, and nobody notices. */
+    /** An alert rule for a metric that does not exist would silently never fire. */
     @ParameterizedTest
     @ValueSource(strings = {"prometheus/alerts.yml", "prometheus/alerts-test.yml", "grafana/dashboard.json"})
     void metricsInThemExist(String file, @TempDir Path folder) throws Exception {
@@ -66,8 +66,8 @@ class OperationsFilesTest {
     /**
      * Runs promtool, which must succeed.
      *
-     * @param input its standard input; runs in that file's folder
-     * @return what it prints
+     * @param input the file that is promtool's standard input; promtool runs in that file's folder
+     * @return promtool's output
      */
     private static String promtool(Path input, String... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of("promtool"));
@@ -80,7 +80,7 @@ class OperationsFilesTest {
                     .redirectErrorStream(true)
                     .start();
         } catch (IOException e) {
-            System.out.println("SKIPPED OperationsFilesTest: promtool is not on the path");
+            System.out.println("SKIPPED MonitoringConfigTest: promtool is not on the path");
             Assumptions.abort("no promtool");
             throw e;
         }

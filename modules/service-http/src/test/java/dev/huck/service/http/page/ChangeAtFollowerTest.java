@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What only the leader can do is passed on to it. */
+/** Tests that a follower forwards the status page's administrative actions to the leader. */
 @Tag("ci")
 class ChangeAtFollowerTest {
     private static final String ADMIN = "default:a long one";
@@ -40,7 +40,7 @@ class ChangeAtFollowerTest {
 
     private void configure(Options.Builder options) {
         options.backend("memory").password("a long one");
-        // No election that the test has not asked for.
+        // Long timeouts prevent unplanned elections.
         options.electionTimeoutMin(Duration.ofSeconds(3)).electionTimeoutMax(Duration.ofSeconds(6));
         if (isEncrypted) {
             options.tlsCert(folder.resolve("crt")).tlsKey(folder.resolve("key")).tlsCa(folder.resolve("crt"));
@@ -50,7 +50,7 @@ class ChangeAtFollowerTest {
     @AfterEach
     void stop() {
         try (cluster) {
-            cluster.killLeader(); // If it were closed, it might wait for a successor for an election timeout.
+            cluster.killLeader(); // A graceful close might wait an election timeout for a successor.
         }
     }
 
@@ -83,7 +83,7 @@ class ChangeAtFollowerTest {
         Node follower = cluster.node((cluster.leader() + 1) % 3);
         String member = cluster.node((cluster.leader() + 2) % 3).address();
         String refused;
-        do { // until the follower knows the user
+        do { // Retry until the follower has replicated the new user.
             refused = change(follower, "watcher:another", "change=remove&member=" + member);
         } while (refused.startsWith("HTTP/1.1 401 "));
         assertStatus(403, refused);
@@ -97,7 +97,7 @@ class ChangeAtFollowerTest {
         Options.Builder options = Options.builder().directory(folder).address("127.0.0.1:" + Ports.free());
         try (Socket deaf = new Socket()) {
             deaf.bind(new InetSocketAddress("127.0.0.1", 0));
-            configure(options.join("127.0.0.1:" + deaf.getLocalPort())); // Nobody listens there, so it waits.
+            configure(options.join("127.0.0.1:" + deaf.getLocalPort())); // Nothing listens at the join address, so the new node waits to be added.
             try (Node empty = Node.open(options.build(), Served::counter)) {
                 assertStatus(200, change(follower, ADMIN, "change=add&member=" + empty.address()));
                 assertEquals(3, leader.status().members().size());
@@ -120,7 +120,7 @@ class ChangeAtFollowerTest {
         assertEquals(next, cluster.leader());
     }
 
-    /** One certificate for all nodes, which is its own authority. */
+    /** Configures TLS with one self-signed certificate for all nodes. */
     private void encrypt() throws Exception {
         String keytool =
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString();

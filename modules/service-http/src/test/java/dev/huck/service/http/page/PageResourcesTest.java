@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the page asks for, and who may ask. */
+/** Tests the status page's resources and which origins may use them. */
 class PageResourcesTest {
     private Served served;
 
@@ -26,7 +26,10 @@ class PageResourcesTest {
         served.close();
     }
 
-    /** The node is asked by another address than its own, so its own is for it that of another member. */
+    /**
+     * Returns an Origin header with the node's member address. It differs from the Host header of the tests, so the
+     * node treats it as another member's page.
+     */
     private String ofMember() {
         return "Origin: http://" + served.node.address();
     }

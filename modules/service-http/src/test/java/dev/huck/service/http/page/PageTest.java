@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
-/** The page of a real cluster in a real browser. Leaves pictures in {@code target/page}. */
+/** Tests the status page of a real cluster in a real browser. Saves screenshots in {@code target/page}. */
 @Tag("ci")
 class PageTest {
     private static final String MARKUP = "<img/src=x/onerror=document.title='hit'>";
@@ -32,7 +32,7 @@ class PageTest {
     private int made;
     private String password = "";
 
-    /** Browsers take a processor for themselves. Only tests that need an election allow one. */
+    /** The browser can starve the nodes of CPU time, so the timeout is long unless a test needs an election. */
     private Duration electionTimeout = Duration.ofSeconds(20);
 
     private final TestCluster cluster = TestCluster.of(3, Nothing::new).options(each -> {
@@ -46,7 +46,7 @@ class PageTest {
     private Browser browser;
     private boolean isRunning;
 
-    /** Forgets everything. */
+    /** A state machine that accepts a write command and stores nothing. */
     private static final class Nothing implements Machine {
         private final CommandTable table = CommandTable.builder()
                 .write("add", Arity.atLeast(0), (context, command, reply) -> reply.ok())
@@ -90,7 +90,7 @@ class PageTest {
         stopCluster();
     }
 
-    /** A leader that is closed may wait for a successor for an election timeout. */
+    /** Kills the nodes, because a leader that is closed gracefully may wait an election timeout for a successor. */
     private void stopCluster() {
         for (int number = 0; isRunning && number < 3; number++) {
             cluster.kill(number);
@@ -115,9 +115,9 @@ class PageTest {
         }
         browser.emulateScreen(1200, 1100, false);
         open(cluster.leader());
-        browser.awaitText("#headline", address(cluster.leader()) + " leads");
-        browser.awaitText("#detail", "all 3 members answer");
-        browser.awaitText("#members", "itself");
+        browser.awaitText("#headline", address(cluster.leader()) + " is the leader");
+        browser.awaitText("#detail", "all 3 members are responding");
+        browser.awaitText("#members", "this node");
         assertEquals("3", browser.evaluate("document.querySelectorAll('#members tbody tr').length"));
         for (boolean isDark : new boolean[] {false, true}) {
             for (int width : new int[] {1200, 360}) {
@@ -156,24 +156,24 @@ class PageTest {
         browser.emulateScreen(1200, 1100, false);
         int first = cluster.leader();
         open(first);
-        browser.awaitText("#detail", "all 3 members answer");
+        browser.awaitText("#detail", "all 3 members are responding");
         String gone = address(first);
         cluster.kill(first);
-        browser.awaitText("#notice", gone + " does not answer");
+        browser.awaitText("#notice", gone + " is not responding");
         Browser.await("the next leader's name", () -> browser.text("#headline")
-                .contains(address(cluster.leader()) + " leads"));
-        browser.awaitText("#detail", "not answer");
-        browser.awaitText("#members", "does not answer");
+                .contains(address(cluster.leader()) + " is the leader"));
+        browser.awaitText("#detail", "not responding");
+        browser.awaitText("#members", "is not responding");
 
         cluster.killLeader();
         browser.awaitText("#headline", "No leader");
-        browser.awaitText("#members", "stands for election");
+        browser.awaitText("#members", "candidate");
         browser.saveScreenshot(PICTURES.resolve("election-light-1200.png"));
         browser.emulateScreen(360, 1500, true);
         browser.saveScreenshot(PICTURES.resolve("election-dark-360.png"));
 
         stopCluster();
-        browser.awaitText("#notice", "No member answers");
+        browser.awaitText("#notice", "No member is responding");
         browser.saveScreenshot(PICTURES.resolve("gone.png"));
     }
 
@@ -197,13 +197,13 @@ class PageTest {
         logIn("watcher", "wrong");
         browser.awaitText("#refused", "Login refused");
         logIn("watcher", "another");
-        browser.awaitText("#detail", "all 3 members answer");
+        browser.awaitText("#detail", "all 3 members are responding");
         assertEquals("", browser.text("#add") + browser.text("#members button"));
 
         String gone = address(first);
         cluster.kill(first);
-        browser.awaitText("#notice", gone + " does not answer");
-        browser.awaitText("#headline", "leads");
+        browser.awaitText("#notice", gone + " is not responding");
+        browser.awaitText("#headline", "is the leader");
         browser.click("#leave");
         browser.awaitText("#login", "Password");
     }
@@ -214,18 +214,18 @@ class PageTest {
         int first = cluster.leader();
         open((first + 2) % 3);
         String other = address((first + 1) % 3);
-        browser.awaitText("#members", "Change");
+        browser.awaitText("#members", "Manage");
         Browser.await("the button of " + other, () -> {
             browser.press(Keys.TAB);
             return browser.evaluate("document.activeElement.getAttribute('aria-label')")
-                    .equals("Change " + other);
+                    .equals("Manage " + other);
         });
         browser.press(Keys.ENTER);
-        browser.awaitText("#choices", "Make it the leader");
+        browser.awaitText("#choices", "Transfer leadership");
         browser.saveScreenshot(PICTURES.resolve("change.png"));
         Browser.await("the button", () -> {
             browser.press(Keys.TAB);
-            return browser.evaluate("document.activeElement.innerText").equals("Make it the leader");
+            return browser.evaluate("document.activeElement.innerText").equals("Transfer leadership");
         });
         browser.press(Keys.ENTER);
         browser.awaitText("#outcome", "Done");
@@ -233,7 +233,7 @@ class PageTest {
         Browser.await("the dialog to close", () -> browser.evaluate("document.querySelector('#change').open")
                 .equals("false"));
         Browser.await("the focus to return", () -> browser.evaluate("document.activeElement.getAttribute('aria-label')")
-                .equals("Change " + other));
-        browser.awaitText("#headline", other + " leads");
+                .equals("Manage " + other));
+        browser.awaitText("#headline", other + " is the leader");
     }
 }

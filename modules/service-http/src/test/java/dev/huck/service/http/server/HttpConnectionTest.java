@@ -15,7 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** What a whole node would only show by chance. */
+/** Tests timing and flow control with a fake connection, because a real node shows these cases only by chance. */
 class HttpConnectionTest {
     private static final Duration LONG = Duration.ofMinutes(5);
 
@@ -25,7 +25,7 @@ class HttpConnectionTest {
         throw new IllegalStateException("a bug");
     }));
 
-    /** Has no socket. */
+    /** A connection without a socket that records what is written to it. */
     private static final class Connection implements ByteConnection {
         final LinkedBlockingQueue<String> told = new LinkedBlockingQueue<>();
         volatile boolean writable = true;

@@ -37,7 +37,7 @@ class HttpProtocolTest {
         assertEquals(expected, match(start));
     }
 
-    /** A client must never be taken for another one because of where the network cuts its first line. */
+    /** Protocol detection must not depend on where the network splits the first line. */
     @Test
     void noPieceOfARequestIsTakenForSomethingElse() {
         String line = "OPTIONS /a HTTP/1.1|";

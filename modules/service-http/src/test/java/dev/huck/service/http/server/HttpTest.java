@@ -90,7 +90,7 @@ class HttpTest {
                         .orElseThrow());
     }
 
-    /** However the network cuts them. */
+    /** The order must hold however the network splits the requests. */
     @Test
     void requestsOnOneConnectionAreAnsweredInOrder() throws Exception {
         String requests =
@@ -106,7 +106,7 @@ class HttpTest {
         assertStatus(200, served.ask("GET /livez HTTP/1.1|Host: " + host + "|Connection: close||"));
     }
 
-    /** A page of {@code evil.example} can have that name lead its reader's browser to the reader's own computer. */
+    /** With DNS rebinding, a page of {@code evil.example} can point that name at the visitor's own computer. */
     @Test
     void pagesOfOtherSitesLearnNothing() throws Exception {
         String renamed = served.ask("GET /metrics HTTP/1.1|Host: evil.example:7481|Connection: close||");
@@ -173,7 +173,10 @@ class HttpTest {
         "GET /metrics HTTP/1.1|Accept: application/openmetrics-text|Accept-Encoding: gzip||GET /livez HTTP/1.1||"
     };
 
-    /** Whatever it is: an answer or a closed connection, and the node lives on. Part of {@code bin/huck-fuzz}. */
+    /**
+     * Sends randomly mutated requests. Each must end in a response or a closed connection, and the node must survive.
+     * Part of {@code bin/huck-fuzz}.
+     */
     @Test
     @Tag("fuzz")
     void noiseDoesNotHarmTheNode() throws Exception {
@@ -190,7 +193,7 @@ class HttpTest {
                     default -> request.insert(at, "|");
                 }
             }
-            served.say(request.toString()); // ends, whatever was sent
+            served.say(request.toString()); // Must return, whatever was sent.
         }
         assertStatus(200, served.get("/livez"));
     }
@@ -206,7 +209,7 @@ class HttpTest {
             assertStatus(401, closed.get("/metrics", "Authorization: Basic ?"));
             assertStatus(200, closed.get("/metrics", basic("default:geheim")));
             assertStatus(200, closed.get("/metrics", basic(":geheim")));
-            assertEquals("ready\n", body(closed.get("/readyz")), "no details for strangers");
+            assertEquals("ready\n", body(closed.get("/readyz")), "no details for unauthenticated clients");
         }
     }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a module's resources may rely on. */
+/** Tests the guarantees that the server gives to the resources of other modules. */
 class ResourcesTest {
     private static Served served;
 
@@ -58,7 +58,7 @@ class ResourcesTest {
         return answer.substring(answer.indexOf("\r\n\r\n") + 4).strip();
     }
 
-    /** Programs in between send requests of several users over one connection. */
+    /** Proxies send the requests of several users over one connection. */
     @Test
     void eachRequestRunsAsTheUserThatItNames() throws Exception {
         served.node

@@ -19,9 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 
-/** What a module might bring. */
+/** Example resources for the tests, as another module might provide them. */
 public final class TestResources implements ResourceProvider {
-    /** What has happened to streams. */
+    /** Records when streams are opened and closed. */
     static final BlockingQueue<String> STREAMS = new LinkedBlockingQueue<>();
 
     @Override
@@ -38,7 +38,7 @@ public final class TestResources implements ResourceProvider {
                         Response.text(200, "x").with("x", "a\r\nset-cookie: b")));
     }
 
-    /** Counts by a command. */
+    /** Increments the node's counter by sending a command. */
     private static final class Count implements Resource {
         @Override
         public CompletionStage<Response> answer(Request request) {
@@ -57,7 +57,7 @@ public final class TestResources implements ResourceProvider {
         }
     }
 
-    /** Says what it was given. */
+    /** Responds with the parts of the request that it received. */
     private static final class Echo implements Resource {
         @Override
         public Set<String> methods() {
