@@ -18,7 +18,7 @@
   <properties>
     <test.forks>2</test.forks>
     <huck.app.phase>package</huck.app.phase>
-    <!-- Nothing is exported: its pages are for those who work on it. -->
+    <!-- This module exports nothing, so its javadoc covers the internal classes, for maintainers. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>
     <huck.javadoc.internal>true</huck.javadoc.internal>
@@ -36,7 +36,7 @@
       <groupId>dev.huck</groupId>
       <artifactId>huck-server</artifactId>
     </dependency>
-    <!-- These two are for import and follow. -->
+    <!-- The next two dependencies are used only by bin/clone import and follow. -->
     <dependency>
       <groupId>com.moilioncircle</groupId>
       <artifactId>redis-replicator</artifactId>
@@ -55,7 +55,7 @@
       <artifactId>log-chronicle</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- A node works without it, and refuses scripts. -->
+    <!-- The Lua engine is optional: a node without it refuses scripts. -->
     <dependency>
       <groupId>dev.huck</groupId>
       <artifactId>script-lua</artifactId>
@@ -65,7 +65,7 @@
 
   <build>
     <plugins>
-      <!-- client-matrix runs some of these tests on the engine of Ratis. -->
+      <!-- A test jar is built because client-matrix runs some of these tests on the Ratis engine. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -86,7 +86,7 @@
   </build>
 
   <profiles>
-    <!-- In a profile, so that a launcher neither builds nor downloads what only the tests need. -->
+    <!-- Test dependencies are in a profile, so that a launcher neither builds nor downloads them. -->
     <profile>
       <id>tests</id>
       <activation>
@@ -132,7 +132,7 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- In a profile, so that a launcher does not build what only the archive has. -->
+    <!-- The archive is in a profile, so that a launcher does not build the modules that only the archive contains. -->
     <profile>
       <id>archive</id>
       <activation>
@@ -142,7 +142,7 @@
         </property>
       </activation>
       <dependencies>
-        <!-- For the machines that people run with the archive's huck-server. -->
+        <!-- raft-json is included for users' state machines that run with the archive's huck-server. -->
         <dependency>
           <groupId>dev.huck</groupId>
           <artifactId>raft-json</artifactId>
@@ -156,7 +156,7 @@
       </dependencies>
       <build>
         <plugins>
-          <!-- target/huck-VERSION.tar.gz, made of target/app. -->
+          <!-- Builds target/huck-VERSION.tar.gz from target/app. -->
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-assembly-plugin</artifactId>

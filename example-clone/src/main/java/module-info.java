@@ -6,7 +6,7 @@ module dev.huck.example.clone {
     requires static org.jspecify;
     requires org.slf4j;
 
-    // For import and follow, which run from the class path. A node does without.
+    // Only import and follow need these modules, and they run from the class path. A node does not need them.
     requires static com.moilioncircle.redis.replicator;
     requires static info.picocli;
 

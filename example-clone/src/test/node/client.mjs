@@ -1,4 +1,4 @@
-// node-redis with its defaults: connects, works, and complains about nothing. Argument: the port.
+// Checks that node-redis with default settings connects, works and prints no warning. The argument is the port.
 import { createClient } from 'redis';
 
 const complain = (what) => (problem) => console.error(what, problem);

@@ -2,7 +2,7 @@ package dev.huck.example.clone;
 
 import dev.huck.server.HuckServer;
 
-/** The program {@code bin/clone}. */
+/** The main class of {@code bin/clone}, which runs a node of the Redis clone. */
 public final class Clone {
     private Clone() {}
 

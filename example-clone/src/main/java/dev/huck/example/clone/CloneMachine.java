@@ -66,7 +66,7 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.Map;
 
-/** The clone's state machine: keys and their values, and Redis's commands for them. */
+/** The state machine of the Redis clone: the keys, their values and the Redis commands that work on them. */
 public final class CloneMachine implements Machine {
     private final Upgrade upgrade = new Upgrade();
     private final Database database;
@@ -79,15 +79,15 @@ public final class CloneMachine implements Machine {
     private final RdbExport exports;
     private final CommandTable commands;
 
-    /** An empty machine that does not depend on the heap of this process. */
+    /** Creates an empty state machine that does not depend on the heap size of this process. */
     public CloneMachine() {
         this(HeapSize.UNKNOWN);
     }
 
     /**
-     * An empty machine that has the cluster refuse commands if they need too much of a heap.
+     * Creates an empty state machine that refuses commands which need too large a share of the given heap.
      *
-     * @param heap in bytes
+     * @param heap the heap size of this process, in bytes
      */
     public CloneMachine(long heap) {
         database = new Database(upgrade);
@@ -151,7 +151,10 @@ public final class CloneMachine implements Machine {
         return transactions.takes(caller, command);
     }
 
-    /** Copies no keys or values now, only those that are changed while the snapshot is written. */
+    /**
+     * Captures the state without copying keys or values. Only data that changes while the snapshot is written is
+     * copied.
+     */
     @Override
     public Snapshot snapshot() {
         Database.Image image = database.capture();
@@ -182,7 +185,7 @@ public final class CloneMachine implements Machine {
         redelivery.restore(in);
     }
 
-    /** The data, to look into it. */
+    /** Returns the database, for inspection by tests. */
     Database database() {
         return database;
     }
@@ -210,7 +213,7 @@ public final class CloneMachine implements Machine {
         return Database.COUNT;
     }
 
-    /** Removes keys whose time is over or for which there is no room, and puts back pops that were not confirmed. */
+    /** Removes expired keys, evicts keys above {@code maxmemory}, and pushes back the elements of unconfirmed pops. */
     @Override
     public void tick(WriteContext context) throws IOException {
         if (!imports.isOn()) {

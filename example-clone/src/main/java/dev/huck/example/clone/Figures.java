@@ -10,18 +10,18 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** The clone's part of {@code INFO}. */
+/** Builds the sections of the {@code INFO} reply that the clone's state machine contributes. */
 final class Figures {
     private Figures() {}
 
-    /** Lines by the title of their section. */
+    /** Returns the {@code INFO} fields, grouped by section title. */
     static Map<String, Map<String, String>> of(
             Database database, Eviction eviction, Scripts scripts, Redelivery redelivery) {
         Map<String, Map<String, String>> sections = new LinkedHashMap<>();
         Map<String, String> memory = memory(database);
         memory.putAll(scripts.info());
         sections.put("Memory", memory);
-        // Nothing is saved from time to time, as every change is in the log: so all of them count.
+        // There is no periodic save, because every change is in the Raft log. So this field counts all changes.
         sections.put("Persistence", Map.of("rdb_changes_since_last_save", Long.toString(database.countChanges())));
         Map<String, String> stats = new LinkedHashMap<>();
         stats.put("expired_keys", Long.toString(database.countExpired()));
@@ -32,7 +32,10 @@ final class Figures {
         return sections;
     }
 
-    /** Without a limit, the node shows its heap. With one, tools compare it with {@code used_memory}. */
+    /**
+     * Reports the size of the data as {@code used_memory} only if {@code maxmemory} is set, because tools compare the
+     * two. Otherwise the node reports its heap usage.
+     */
     private static Map<String, String> memory(Database database) {
         Map<String, String> lines = new LinkedHashMap<>();
         Settings settings = database.settings();

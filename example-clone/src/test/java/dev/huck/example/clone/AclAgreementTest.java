@@ -18,8 +18,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The same random rules, and the same questions about them, for a node and for a real redis-server. Not compared: how rules
- * for commands are printed, as Redis 7.0 sums them up, while later versions and Huck keep them as they were given.
+ * Sends the same random ACL rules and permission queries to a node and to a real redis-server, and compares the
+ * replies. The printed form of command rules is not compared, because Redis 7.0 condenses the rules while later
+ * versions and Huck keep them as given.
  */
 class AclAgreementTest {
     private static final int USERS = Integer.getInteger("huck.acl.users", 150);
@@ -127,7 +128,7 @@ class AclAgreementTest {
         };
     }
 
-    /** Takes both servers' ports. */
+    /** A check that receives the ports of the real Redis and of the node. */
     @FunctionalInterface
     private interface Comparison {
         void run(int real, int ours) throws IOException;
@@ -171,7 +172,10 @@ class AclAgreementTest {
         });
     }
 
-    /** The first fields of {@code ACL LOG}, after the same refusals; the others differ by when and where. */
+    /**
+     * Provokes a fixed series of denials and returns the first fields of each {@code ACL LOG} entry. The other fields
+     * depend on time and address.
+     */
     private static List<List<?>> refusals(int port) throws IOException {
         try (Wire admin = new Wire(port);
                 Wire client = new Wire(port)) {

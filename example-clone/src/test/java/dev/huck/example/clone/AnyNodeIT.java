@@ -27,10 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients need not know who leads: any node serves them, or tells them in the way that they expect. */
+/** Tests that clients need not know the leader: any node serves them, or redirects them in the way that they expect. */
 @Timeout(180)
 class AnyNodeIT {
-    /** With the default {@code --redirect}. */
+    /** A cluster with the default {@code --redirect}, shared by several tests. */
     @AutoClose
     private static ClusterProcesses shared;
 
@@ -71,7 +71,7 @@ class AnyNodeIT {
         assertTrue(cli("", port, "--cluster", "check", "127.0.0.1:" + port).contains("All 16384 slots covered"));
     }
 
-    /** Commands that arrive meanwhile wait, wherever they arrive. */
+    /** Commands that arrive at any node during a leadership transfer are delayed instead of failing. */
     @Test
     void nobodySeesAHandOver() throws Exception {
         SharedCluster.reset(shared);
@@ -85,7 +85,7 @@ class AnyNodeIT {
             for (int i = 0; i < 3; i++) {
                 NodeProcess leader = shared.awaitLeader();
                 assertEquals("OK", leader.ask("RAFT", "TRANSFER"));
-                Thread.sleep(100); // The clients go on for a while.
+                Thread.sleep(100); // Let the clients run for a while between transfers.
             }
             stopped.set(true);
             long done = 0;
@@ -99,7 +99,7 @@ class AnyNodeIT {
         }
     }
 
-    /** Sends pipelines, so that the order is seen, too. */
+    /** Sends pipelined increments, so that the order of the replies is checked too. */
     private static long increments(NodeProcess node, AtomicBoolean stopped) throws IOException {
         long done = 0;
         try (Wire wire = new Wire(node.port())) {

@@ -11,14 +11,18 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A client of a node that does not lead sees that node's subscribers, settings and figures, as if it were the only one. */
+/**
+ * Tests that a client of a follower sees the subscribers, settings and statistics of that follower, as on a single
+ * server.
+ */
 class AtAFollowerTest {
     private static final int TIMES = 30;
     private static final String EVENTS = "notify-keyspace-events";
 
     @RegisterExtension
     static final TestCluster CLUSTER = TestCluster.of(3, CloneMachine::new)
-            // A follower whose disk takes a second answers with the leader's reply, before it has applied the command.
+            // The log is in memory because a follower with a slow disk would pass on the leader's reply before it has
+            // applied the command.
             .options(options -> options.forward(true).backend("memory"));
 
     private final int follower = (CLUSTER.leader() + 1) % 3;

@@ -36,7 +36,7 @@ import redis.clients.jedis.AbstractTransaction;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.RedisClient;
 
-/** Clients as they come, with their defaults: they connect, work, and have nothing to complain about. */
+/** Tests that unmodified Redis clients with default settings connect, work and log no warnings. */
 class ClientsIT {
     private static final Path NODE_CLIENT = Path.of("src", "test", "node").toAbsolutePath();
 

@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
 import org.junit.jupiter.api.Test;
 
-/** The machine as a whole: its snapshots, its determinism, and what it says of itself. */
+/** Tests the snapshots, the determinism and the {@code INFO} output of the clone's state machine. */
 class CloneMachineTest {
     private final CloneMachine machine = new CloneMachine();
     private final DirectNode node = new DirectNode(machine);
@@ -89,7 +89,10 @@ class CloneMachineTest {
         assertFalse(java.util.Arrays.equals(expected, node.snapshot()), "nothing was changed meanwhile");
     }
 
-    /** Follower, restored node and leader: also replies in transactions must not depend on which of them a node is. */
+    /**
+     * Compares a leader, a follower and a node restored from snapshots. Replies inside transactions must be identical
+     * too.
+     */
     @Test
     void replayOfTheLogGivesTheSameBytesAndRepliesOnEveryNode() throws IOException {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(8);
@@ -130,7 +133,7 @@ class CloneMachineTest {
         assertArrayEquals(node.snapshot(), follower.snapshot());
     }
 
-    /** As long as members of the release may read it. */
+    /** The old format is needed while members that run the first release may read the snapshot. */
     @Test
     void snapshotHasTheOldFormatUntilAllMembersKnowTheNewOne() throws IOException {
         node.version(1);

@@ -32,15 +32,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
-/** The clone on simulated clusters in which much goes wrong, and bugs planted in it that they have to show. */
+/** Runs the clone on simulated clusters with injected faults, and checks that the simulation detects planted bugs. */
 @Tag("ci")
-@Timeout(value = 1, unit = TimeUnit.HOURS) // For a thousand seeds.
+@Timeout(value = 1, unit = TimeUnit.HOURS) // The timeout is long enough for a thousand seeds.
 class CloneStormTest {
     private static final CommandTable COMMANDS = new CloneMachine().commands();
-    /** Those for which a connection has to be kept. */
+    /** The commands that are left out because they need a persistent connection. */
     private static final List<String> OTHERS = List.of("multi", "exec", "discard", "watch", "unwatch");
 
-    /** It stores all that could differ between nodes. */
+    /**
+     * A script that stores everything that could differ between nodes: the time, a random number and a table's
+     * iteration order.
+     */
     private static final String UNCERTAIN = "local order = {} for key in pairs({a = 1, b = 2, [{}] = 3, [0.5] = 4}) do"
             + " order[#order + 1] = tostring(key) end"
             + " return redis.call('SET', KEYS[1], redis.call('TIME')[2] .. math.random() .. table.concat(order))";
@@ -63,7 +66,7 @@ class CloneStormTest {
         putBacks.detachAppender(warnings);
     }
 
-    /** With expiry, eviction and scripts. */
+    /** The workload includes expiry, eviction and scripts. */
     @Test
     void everyNodeHasTheSameDataWhateverHappens() {
         mixed(CloneMachine::new)
@@ -92,7 +95,7 @@ class CloneStormTest {
 
     @Test
     void listsWithTransactionsAndWaitingPopsAreLinearizable() {
-        // A pop that is put back after its client has got it is not.
+        // Redelivery is off, because pushing back an element that its client has received is not linearizable.
         lists(() -> redelivering(0))
                 .seeds(SEEDS)
                 .from(Long.getLong("huck.storm.from", 1))
@@ -132,7 +135,8 @@ class CloneStormTest {
 
     private static Machine redelivering(int millis) {
         CloneMachine machine = new CloneMachine();
-        // Not by a command, after which the machine would take all members for up to date.
+        // The setting is changed directly, because after a command the state machine would assume that all members are
+        // upgraded.
         machine.database()
                 .configure(null, Settings.DEFAULT.with(Command.of("config-set", Settings.REDELIVER_AFTER, millis)));
         return machine;
@@ -154,13 +158,16 @@ class CloneStormTest {
         });
     }
 
-    /** In some storms, sessions last only a second. A write whose outcome is unknown by then can't be sent again. */
+    /**
+     * Whether a push-back was dropped because its session expired. In some simulations sessions last only a second, and
+     * a write whose outcome is still unknown then can't be retried.
+     */
     private boolean sessionHasEnded() {
         return !warnings.list.isEmpty()
                 && warnings.list.remove(0).getFormattedMessage().contains("NOSESSION");
     }
 
-    /** A node that dies puts nothing back. */
+    /** Injects only network faults, because a node that crashes can't push elements back. */
     private static Storm onABadNetwork(Storm storm) {
         return storm.only("loss", "duplicate", "reorder");
     }

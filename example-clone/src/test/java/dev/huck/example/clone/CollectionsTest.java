@@ -13,7 +13,9 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What lists, hashes, sets and sorted sets have in common, if they are small and if they are large. */
+/**
+ * Tests the behaviour that lists, hashes, sets and sorted sets share, in both their small and large representations.
+ */
 class CollectionsTest {
     private static final int LARGE = 1_000;
 
@@ -26,7 +28,7 @@ class CollectionsTest {
         return String.join(" ", node.ask(Command.of(words[0], arguments)).spelled3());
     }
 
-    /** Adds elements, and returns how all of them are listed. */
+    /** Adds elements to a collection, and returns the reply of the command that lists all of them. */
     private String fill(String add, String list, int count) {
         List<Object> arguments = new ArrayList<>(List.of("k"));
         for (int i = 0; i < count; i++) {
@@ -42,9 +44,9 @@ class CollectionsTest {
         return ask(list.replace('_', ' '));
     }
 
-    /** How many entries collections have outside of their keys. */
+    /** Returns the number of entries in the collection store. */
     private long elements() {
-        ask("DBSIZE"); // Lets writes that are put together take effect.
+        ask("DBSIZE"); // A read flushes the buffered tree writes.
         KeyTree.View view = machine.database().elements().capture();
         view.release();
         return view.size();
@@ -111,7 +113,7 @@ class CollectionsTest {
         assertEquals(0, elements());
     }
 
-    /** Whatever they are, and whatever is done to them. */
+    /** Checks sample commands of each collection type against the replies of Redis. */
     @ParameterizedTest
     @CsvSource({
         "HSET k f v, HGET k f, $v",

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each command's replies, to the letter. */
+/** Tests the exact replies of the basic string and key commands. */
 class CommandsTest {
     private static final Result OK = new Result.Simple("OK");
     private static final Result NIL = new Result.Nil();
@@ -28,7 +28,7 @@ class CommandsTest {
         node = open();
     }
 
-    /** What runs the commands. */
+    /** Opens the node that runs the commands. A subclass may supply another kind of node. */
     Commands open() throws Exception {
         return new DirectNode(new CloneMachine());
     }

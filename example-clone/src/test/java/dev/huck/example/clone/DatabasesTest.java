@@ -19,11 +19,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Several databases, with clients of a node that does not lead. {@link RedisAgreementIT} compares the commands with Redis's. */
+/**
+ * Tests multiple databases with clients that are connected to a follower. {@link RedisAgreementIT} compares the
+ * commands with Redis.
+ */
 class DatabasesTest {
     @RegisterExtension
     static final TestCluster CLUSTER = TestCluster.of(3, CloneMachine::new)
-            // An election releases all that wait, and a busy machine may start one.
+            // Election timeouts are long because an election wakes all blocked clients, and a busy host could start
+            // one.
             .options(options ->
                     options.electionTimeoutMin(Duration.ofSeconds(2)).electionTimeoutMax(Duration.ofSeconds(4)));
 

@@ -8,16 +8,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A command as a node describes it, with all its subcommands: what is known of a command without knowing the command.
+ * One command or subcommand as the reply to {@code COMMAND} describes it.
  *
- * @param name with its command's, as in {@code client|kill}
- * @param arity as in Redis: with the name, and negative for "or more"
- * @param flags Redis's
- * @param categories without {@code @}
+ * @param name the command name; a subcommand includes its parent, as in {@code client|kill}
+ * @param arity the arity as in Redis: it counts the command name, and is negative for "at least"
+ * @param flags the Redis command flags
+ * @param categories the ACL categories, without the leading {@code @}
  */
 record DescribedCommand(String name, int arity, Set<String> flags, Set<String> categories) {
 
-    /** All commands that a node has, without those that only have subcommands. */
+    /** Returns all commands and subcommands of a node, except for commands that only contain subcommands. */
     static List<DescribedCommand> of(Wire node) throws IOException {
         List<DescribedCommand> all = new ArrayList<>();
         collect((List<?>) node.call("COMMAND"), all);
@@ -45,7 +45,7 @@ record DescribedCommand(String name, int arity, Set<String> flags, Set<String> c
         return words;
     }
 
-    /** The shortest command of this kind. Its arguments mean nothing. */
+    /** Returns an invocation of this command with the minimum number of arguments, all of which are dummies. */
     Object[] shortest() {
         List<Object> words = new ArrayList<>(List.of(name.split("\\|")));
         while (words.size() < Math.abs(arity)) {

@@ -15,7 +15,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever a node answers, be it the machine, the transport or the engine, is declared with all that clients are told. */
+/**
+ * Tests that every command of the state machine, the transport and the engine is declared with complete {@code COMMAND}
+ * metadata.
+ */
 class DescribedCommandsTest {
     @TempDir
     Path folder;

@@ -38,9 +38,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine without a cluster: runs a command as an engine does, first the routing pass, then, for a write, the
- * replicated pass from the command's bytes. Time stands still unless a test lets it go on. The patience of
- * commands that wait for others ends at once.
+ * A test node that runs a state machine without a cluster. Like the engine, it first routes a command and then, for a
+ * write, applies the command from its encoded bytes. The clock advances only when a test advances it, and blocking
+ * commands time out immediately.
  */
 final class DirectNode implements Commands {
     private static final long NANOS = 1_000_000;
@@ -48,7 +48,7 @@ final class DirectNode implements Commands {
     private final Machine machine;
     private final List<Entry> log = new ArrayList<>();
     private final Client client = new Client();
-    /** The leader's clock; the log has times only as far as something was written. */
+    /** The leader's clock. The replicated time catches up with this clock only when an entry is written. */
     private long clock = 1_000_000_000_000L * NANOS;
 
     private final List<String> published = new ArrayList<>();
@@ -58,10 +58,10 @@ final class DirectNode implements Commands {
     private long written;
     private int version = Upgrade.SCRIPTS;
     private boolean hasJustStarted;
-    /** What the last command has kept. */
+    /** The bytes that the last command saved with {@code keep}. */
     private byte[] note = {};
 
-    /** A command as the log has it. */
+    /** A log entry with an encoded command. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Entry(long index, byte[] command, long nanos, int version) {}
 
@@ -69,29 +69,29 @@ final class DirectNode implements Commands {
         this.machine = machine;
     }
 
-    /** The writes so far. */
+    /** Returns the log entries written so far. */
     List<Entry> log() {
         return log;
     }
 
-    /** What was published since this was called last: channel, space, message. */
+    /** Returns the messages published since the previous call, each as its channel, a space and its content. */
     List<String> published() {
         List<String> all = List.copyOf(published);
         published.clear();
         return all;
     }
 
-    /** The version of commands that all members know. */
+    /** Sets the command version that all members support. */
     void version(int inUse) {
         version = inUse;
     }
 
-    /** Routing does not know the version yet. */
+    /** Simulates a node that has just started and does not know the cluster's command version while routing. */
     void hasJustStarted() {
         hasJustStarted = true;
     }
 
-    /** The leader's clock, in milliseconds. */
+    /** Returns the leader's clock, in milliseconds. */
     long clock() {
         return clock / NANOS;
     }
@@ -100,7 +100,7 @@ final class DirectNode implements Commands {
         clock += millis * NANOS;
     }
 
-    /** Lets the machine do what is due, as often as it wants to. Returns how often that was. */
+    /** Ticks the state machine until no more work is due, and returns the number of ticks. */
     int tick() {
         int ticks = 0;
         while (machine.nextTick() <= clock) {
@@ -110,19 +110,19 @@ final class DirectNode implements Commands {
         return ticks;
     }
 
-    /** The reply of the last pop has not reached its client. Returns the results of the writes. */
+    /** Simulates that the reply to the last pop was not delivered. Returns the results of the push-back commands. */
     List<Result> putBack() {
         return Objects.requireNonNull(putBack).get().stream()
                 .map(write -> connect().ask(write).result())
                 .toList();
     }
 
-    /** The reply of the last pop has reached its client. */
+    /** Confirms that the reply to the last pop has reached its client. */
     void confirm() {
         connect().ask(Objects.requireNonNull(receipt));
     }
 
-    /** Writes what reads have proposed. */
+    /** Applies the writes that reads have proposed. */
     void sendProposed() {
         proposed.forEach(write -> connect().ask(write.get()));
         proposed.clear();
@@ -146,7 +146,7 @@ final class DirectNode implements Commands {
         return client.ask(command);
     }
 
-    /** Another client of the node. */
+    /** Opens another client connection to this node. */
     Client connect() {
         return new Client();
     }
@@ -158,7 +158,7 @@ final class DirectNode implements Commands {
         return apply(entry);
     }
 
-    /** The replicated pass alone, as at a replay. */
+    /** Applies a log entry without routing it, as during a replay of the log. */
     RecordedReply apply(Entry entry) {
         if (entry.command.length == 0) {
             if (machine.nextTick() <= entry.nanos) {
@@ -183,7 +183,7 @@ final class DirectNode implements Commands {
         return pass.waits ? null : reply;
     }
 
-    /** What a snapshot taken now holds. */
+    /** Takes a snapshot and returns its bytes. */
     byte[] snapshot() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         machine.snapshot().writeTo(new DataOutputStream(bytes));
@@ -199,7 +199,7 @@ final class DirectNode implements Commands {
         return new DirectNode(machine);
     }
 
-    /** A client, with what the machine attaches to its connection. */
+    /** A client connection, with the state that the state machine attaches to it. */
     final class Client implements Caller, Commands {
         private @Nullable Object attachment;
         private int database;
@@ -238,7 +238,7 @@ final class DirectNode implements Commands {
             RecordedReply reply = new RecordedReply();
             if (command.name().equals("select") && command.count() == 1 && !machine.takes(this, command)) {
                 try {
-                    database = Arguments.database(command, 0); // A node's transport does that.
+                    database = Arguments.database(command, 0); // On a real node the transport handles SELECT.
                 } catch (CommandException e) {
                     return RecordedReply.error(e);
                 }
@@ -260,7 +260,7 @@ final class DirectNode implements Commands {
                 return ask(routing.other);
             }
             if (routing.readsEarly) {
-                append(new byte[0]); // The time has to be in the log first.
+                append(new byte[0]); // The read depends on the current time, so that time must be written to the log first.
                 reply = new RecordedReply();
                 new Pass(reply, this, new Entry(log.size(), new byte[0], written, version))
                         .read(routing.reader, routing.argument);
@@ -274,7 +274,10 @@ final class DirectNode implements Commands {
         }
     }
 
-    /** What a read sees of a pass: it must not take itself for a write. */
+    /**
+     * The context for a read. It hides the {@code WriteContext} interface, so that the read is not mistaken for a
+     * write.
+     */
     private final class Reading implements ReadContext {
         private final Pass pass;
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** {@code maxmemory} and its policies. */
+/** Tests {@code maxmemory} and its eviction policies. */
 class EvictionTest {
     private static final String FULL = "OOM command not allowed when used memory > 'maxmemory'.";
     private static final String VALUE = "x".repeat(100);
@@ -224,7 +224,7 @@ class EvictionTest {
         assertEquals(0, node.line("OBJECT IDLETIME k0").asLong());
     }
 
-    /** Else nodes that have started from a snapshot would evict other keys than the rest. */
+    /** Otherwise a node that started from a snapshot would evict different keys than the other nodes. */
     @Test
     void theMemoryInUseDependsOnTheDataAlone() throws IOException {
         policy("allkeys-lfu");

@@ -11,7 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Keys that expire, on a clock that the test sets. */
+/** Tests key expiry, with a clock that the test controls. */
 class ExpiryTest {
     private static final Result NIL = new Result.Nil();
     private static final Result OK = new Result.Simple("OK");
@@ -29,7 +29,7 @@ class ExpiryTest {
         assertEquals(new Result.Int(-2), node.send("PTTL", "k"));
     }
 
-    /** No removal is needed for that: it comes later, if others are in a hurry. */
+    /** An expired key is hidden even before a tick has removed it. */
     @Test
     void noCommandSeesAKeyWhoseTimeIsOver() {
         node.send("SET", "k", "5", "PX", 100);
@@ -44,7 +44,7 @@ class ExpiryTest {
         assertEquals(new Result.Int(-1), node.send("TTL", "k"));
     }
 
-    /** A read has told that it is gone, and so everybody else is told the same. */
+    /** Once a read has reported a key as expired, every later command must see the key as expired too. */
     @Test
     void whatHasExpiredStaysSoUnderALeaderWhoseClockIsBehind() {
         node.send("SET", "k", "v", "PX", 100);

@@ -27,8 +27,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * {@code bin/clone follow} at a real redis-server. {@code -Dhuck.follow.keys=1000000 -Dhuck.patience.seconds=600} is the full size. It
- * prints how long writes stood still, which says something only on an idle machine.
+ * Tests {@code bin/clone follow} against a real redis-server.
+ * {@code -Dhuck.follow.keys=1000000 -Dhuck.patience.seconds=600} runs the full size. The test prints how long writes
+ * were unavailable, which is meaningful only on an idle host.
  */
 @Tag("ci")
 class FollowIT {
@@ -37,7 +38,7 @@ class FollowIT {
     @TempDir
     Path folder;
 
-    /** How many rounds of writes the source has acknowledged. */
+    /** The number of rounds of writes that the source has acknowledged. */
     private final AtomicLong rounds = new AtomicLong();
 
     @BeforeEach
@@ -71,7 +72,7 @@ class FollowIT {
                 leader.kill();
                 awaitMoreRounds(other);
             }
-            // By the time that the cluster hears of this key, its first deadline has passed.
+            // By the time the cluster receives this key, the key's first expiry time has passed.
             ask(redis, "EVAL", "redis.call('SET', 'lease', 'v', 'PX', 1) redis.call('PEXPIRE', 'lease', 1e9)", 0);
             try (Tool second = follow(redis, other)) {
                 second.awaitText("up to date");
@@ -87,7 +88,7 @@ class FollowIT {
             await(
                     "the end of the short lives",
                     () -> ask(redis, "KEYS", "short:*").isEmpty() ? redis : null);
-            // Redis's digest counts keys that have expired until it removes them, which a read does at once.
+            // The digest of Redis includes expired keys until they are removed, and reading such a key removes it.
             String before = ask(redis, "DBSIZE");
             ask(redis, "EVAL", "for i = 0, ARGV[1] do redis.call('EXISTS', 'short:' .. i) end", 0, rounds.get());
             System.out.println("keys of the source: " + before + ", without expired ones " + ask(redis, "DBSIZE"));
@@ -98,7 +99,10 @@ class FollowIT {
         }
     }
 
-    /** Waits until the cluster has writes that are still to come. Meanwhile it never shows a part of a transaction. */
+    /**
+     * Waits until the cluster has copied 50 more rounds of writes, and checks that it never shows a partial
+     * transaction.
+     */
     private void awaitMoreRounds(NodeProcess node) throws Exception {
         long goal = rounds.get() + 50;
         await("round " + goal, () -> {
@@ -110,13 +114,19 @@ class FollowIT {
         });
     }
 
-    /** The time from the source's last write until the cluster takes one, which changes nothing. */
+    /**
+     * Measures the time from the source's last write until the cluster accepts a write. The probe write changes no
+     * data.
+     */
     private static Duration standstill(NodeProcess node, long lastWrite) throws Exception {
         await("a write at the cluster", () -> node.ask("DEL", "nothing") instanceof Long ? node : null);
         return Duration.ofNanos(System.nanoTime() - lastWrite);
     }
 
-    /** Returns when the last round was acknowledged, in nanoseconds. Nearly every command shows if it is applied twice. */
+    /**
+     * Writes until the source refuses, and returns the time of the last acknowledged round in nanoseconds. Nearly every
+     * command changes the data visibly if it is applied twice.
+     */
     private long writeUntilRefused(RedisServer redis) throws Exception {
         try (Wire wire = new Wire("127.0.0.1", redis.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
             long lastWrite = System.nanoTime();
@@ -146,7 +156,7 @@ class FollowIT {
                 }
                 lastWrite = System.nanoTime();
                 rounds.incrementAndGet();
-                Thread.sleep(1); // Leaves processors to the nodes.
+                Thread.sleep(1); // Leave CPU time for the nodes.
             }
         }
     }

@@ -11,13 +11,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Transactions of clients that are connected to a node that does not lead, and knows of writes later than the one that does. */
+/** Tests transactions of clients that are connected to a follower, which learns of writes later than the leader. */
 class ForwardedTransactionsTest {
     private static final int TIMES = 40;
 
     @RegisterExtension
     static final TestCluster CLUSTER = TestCluster.of(3, CloneMachine::new)
-            // A leader whose disk is slow gives way, and the outcome of its writes is unknown.
+            // The log is in memory because a leader with a slow disk steps down, which leaves the outcome of its writes
+            // unknown.
             .options(options -> options.forward(true).backend("memory"));
 
     private static Wire connect(int node) throws IOException {
@@ -37,7 +38,7 @@ class ForwardedTransactionsTest {
                 assertEquals("before " + i, client.call("GET", "key"));
                 assertEquals("OK", client.call("MULTI"));
                 assertEquals("QUEUED", client.call("SET", "key", "done"));
-                assertEquals(List.of("OK"), client.call("EXEC"), "nobody has changed it, number " + i);
+                assertEquals(List.of("OK"), client.call("EXEC"), "the watched key is unchanged, round " + i);
 
                 assertEquals("OK", other.call("SET", "key", "before " + i));
                 List<Object> replies = client.pipeline(List.of(
@@ -45,13 +46,13 @@ class ForwardedTransactionsTest {
                         new Object[] {"MULTI"},
                         new Object[] {"GET", "key"},
                         new Object[] {"EXEC"}));
-                assertEquals(List.of("before " + i), replies.get(3), "sent together, number " + i);
+                assertEquals(List.of("before " + i), replies.get(3), "pipelined, round " + i);
 
                 assertEquals("OK", client.call("WATCH", "key"));
                 assertEquals("OK", other.call("SET", "key", "changed"));
                 assertEquals("OK", client.call("MULTI"));
                 assertEquals("QUEUED", client.call("SET", "key", "done"));
-                assertNull(client.call("EXEC"), "it has changed, number " + i);
+                assertNull(client.call("EXEC"), "the watched key has changed, round " + i);
             }
         }
     }

@@ -8,10 +8,10 @@ import dev.huck.raft.api.Result;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** How much one entry of the log may add to the data. */
+/** Tests the limit on how much data one script or transaction may add. */
 class GrowthTest {
     private static final String LIMIT = "more than 256 MB";
-    /** The limit is passed with the 16th string of this length. */
+    /** The sixteenth string of this length exceeds the limit. */
     private static final int LENGTH = 16 << 20;
 
     private final DirectNode node = new DirectNode(new CloneMachine());

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** HyperLogLogs side by side with a real redis-server: the same estimates, and each reads what the other has written. */
+/**
+ * Compares HyperLogLogs with a real redis-server: the estimates are equal, and each server reads the other's encoding.
+ */
 @Tag("ci")
 class HyperLogLogIT {
     private static final String[] KEYS = {"a", "b", "c", "d"};

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The cluster's side of an import. */
+/** Tests the {@code IMPORT} commands, the server side of an import. */
 class ImportCommandTest {
     private DirectNode node = new DirectNode(new CloneMachine());
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Data of a real redis-server into one node, and out again. */
+/** Tests importing the data of a real redis-server into one node, and exporting the data again. */
 @Tag("ci")
 class ImportIT {
     @TempDir
@@ -36,7 +36,7 @@ class ImportIT {
         Programs.require("redis-server");
     }
 
-    /** What a redis-server has that is started with a node's dump. */
+    /** Starts a redis-server from a node's RDB dump, and returns the digest of that server's data. */
     static List<String> digestOfDump(Path folder, NodeProcess node) throws Exception {
         return digestOfDump("redis-server", folder, node);
     }

@@ -10,11 +10,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** The clone's packages have no cycles: they stand in the order of the table in DESIGN.md. */
+/**
+ * Tests that the clone's packages have no cycles, and depend on each other only in the order of the table in DESIGN.md.
+ */
 class LayersTest {
     private static final String ROOT = CloneMachine.class.getPackageName();
 
-    /** From the bottom to the top. The last is the root. */
+    /** The packages from the lowest layer to the highest. The last entry is the root package. */
     private static final List<String> LAYERS = List.of(
             ".tree",
             ".data",

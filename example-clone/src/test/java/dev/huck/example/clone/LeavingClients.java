@@ -10,12 +10,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Clients in a storm that wait for an element, each time at another list, until they give up, or their node or its leader goes. An
- * element is pushed to each list that was left, and has to be there when the storm is over.
+ * A simulation workload whose clients block on a new list each time, until they disconnect or their node or its leader
+ * fails. An element is pushed to each abandoned list, and must still be there when the simulation ends.
  */
 final class LeavingClients implements StormProgram {
     private static final int WAITERS = 3;
-    /** A node needs a leader to say that its client has left, and the leader needs time to notice that a node has gone. */
+    /**
+     * The time allowed for the cluster to notice a disconnect: a node needs a leader to report its client's disconnect,
+     * and the leader needs time to detect a failed node.
+     */
     private static final long NOTICE = TimeUnit.SECONDS.toNanos(5);
 
     private static final long END = TimeUnit.SECONDS.toNanos(9);
@@ -23,13 +26,19 @@ final class LeavingClients implements StormProgram {
     private final boolean pushesAtOnce;
     private final Runnable checked;
     private final BooleanSupplier wasReported;
-    /** Until the next turn of the one that pushes. A reply to a client whose node can't know yet that it has left is lost. */
+    /**
+     * Abandoned lists that are held back until the pushing client's next command. A reply is lost if the client's node
+     * can't know yet that the client has disconnected.
+     */
     private final Deque<String> justLeft = new ArrayDeque<>();
 
     private final Deque<String> left = new ArrayDeque<>();
     private final Deque<String> pushed = new ArrayDeque<>();
     private int lists;
-    /** While a member speaks an older protocol, no command waits and nothing is put back. */
+    /**
+     * Whether a member with an older protocol was seen. With such a member no command blocks and no element is pushed
+     * back.
+     */
     private boolean hasMetOlderMember;
 
     private boolean isCalm;
@@ -37,11 +46,12 @@ final class LeavingClients implements StormProgram {
     private boolean isFinished;
 
     /**
-     * Creates the clients.
+     * Creates the workload.
      *
-     * @param pushesAtOnce false to push only after the storm, when the leader knows of every node that has died
-     * @param checked is told of each element that is still there
-     * @param wasReported is asked about each that is not: whether a node has said that it could not put one back
+     * @param pushesAtOnce false to push only after the faults have ended, when the leader knows of every failed node
+     * @param checked called for each element that is still in its list
+     * @param wasReported called for each missing element; returns whether a node has logged that it could not push an
+     *     element back
      */
     LeavingClients(boolean pushesAtOnce, Runnable checked, BooleanSupplier wasReported) {
         this.wasReported = wasReported;
@@ -57,7 +67,8 @@ final class LeavingClients implements StormProgram {
     @Override
     public Command next(int connection, long nanos) {
         if (connection < WAITERS) {
-            // One goes on after the storm, as a member may have returned to an older protocol at its very end.
+            // One client keeps probing after the faults have ended, because a member may have been downgraded at the
+            // last moment.
             boolean probes = connection == 0 && pushesAtOnce && !hasMetOlderMember && !isFinished;
             return isCalm && !probes ? null : Command.of("BLPOP", "jobs" + lists++, 0);
         }
@@ -86,10 +97,10 @@ final class LeavingClients implements StormProgram {
     @Override
     public void answered(int connection, Command command, String answer, long nanos) {
         if (answer != null && answer.startsWith("ERR ")) {
-            return; // Not all members know the command yet.
+            return; // Not all members support the command yet.
         }
         if (command.name().equals("blpop")) {
-            hasMetOlderMember = true; // Nothing is pushed to a list while its client is there, so it has not waited.
+            hasMetOlderMember = true; // No element is pushed to a list while its client is connected, so a reply means that the command did not block.
         } else if (command.name().equals("rpush")) {
             pushed.add(command.string(0));
         } else if (command.name().equals("lpop") && (answer != null || !isLossExcused())) {

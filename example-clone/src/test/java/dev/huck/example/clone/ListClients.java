@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Clients in a storm that push to two lists, move between them, wait and pop, and check that what they were told is linearizable.
- * Every few calls they go on to other lists, which keeps the search short.
+ * A simulation workload whose clients push to two lists, move elements between them, block and pop, and check that the
+ * replies are linearizable. The clients switch to new lists every few calls, which keeps the linearizability search
+ * short.
  */
 final class ListClients implements StormProgram {
     private static final int CONNECTIONS = 3;
@@ -26,13 +27,13 @@ final class ListClients implements StormProgram {
 
     private enum Kind {
         PUSH,
-        /** To both lists, in a transaction. */
+        /** Pushes to both lists in one transaction. */
         PUSH_BOTH,
         POP,
         POP_DONE,
         WAIT_AND_MOVE,
         WAIT_AND_POP,
-        /** No client sends this. It may follow a pop that was not answered. */
+        /** The push-back that may follow an unanswered pop. No client sends this operation. */
         PUT_BACK
     }
 
@@ -41,9 +42,10 @@ final class ListClients implements StormProgram {
     private record Sent(int round, long called, Call call) {}
 
     /**
-     * One letter for each element.
+     * The model state: each list is a string with one letter for each element.
      *
-     * @param undelivered for each call of the round, what it has taken without an answer, or a space
+     * @param undelivered for each call of the round, the element that the call popped without getting a reply, or a
+     *     space
      */
     private record Lists(String todo, String done, String undelivered) {
         Lists with(String todo, String done) {
@@ -108,7 +110,7 @@ final class ListClients implements StormProgram {
     @Override
     public void answered(int connection, Command command, String answer, long nanos) {
         if (answer != null && answer.startsWith("ERR ")) {
-            sent[connection] = null; // Not all members know the command yet.
+            sent[connection] = null; // Not all members support the command yet.
         } else {
             end(connection, nanos, answer == null || answer.isEmpty() ? NIL : answer);
         }
@@ -160,7 +162,8 @@ final class ListClients implements StormProgram {
         @Override
         public Lists step(Lists lists, Call call, String output) {
             Lists next = next(lists, call, output);
-            // A call without an answer need not happen at all. Trying those that change nothing takes minutes.
+            // An unanswered call need not take effect at all. Exploring unanswered calls that change nothing would take
+            // minutes.
             return output == null && lists.equals(next) ? null : next;
         }
 
@@ -179,7 +182,10 @@ final class ListClients implements StormProgram {
             };
         }
 
-        /** A storm does not show what is in an array. */
+        /**
+         * Models a blocking pop without checking the element, because the simulation does not report the content of an
+         * array reply.
+         */
         private static Lists popped(Lists lists, Call call, String output) {
             Lists next = lists.with(lists.todo, rest(lists.done));
             if (output == null) {

@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * All keys of three nodes expire within one second, while a client writes. {@code -Dhuck.expiry.keys=1000000} is the full size. It
- * prints how long the slowest write took, which says something only on an idle machine.
+ * Lets all keys of a three-node cluster expire within one second while a client writes.
+ * {@code -Dhuck.expiry.keys=1000000} runs the full size. The test prints the latency of the slowest write, which is
+ * meaningful only on an idle host.
  */
 @Tag("ci")
 class MassExpiryIT {
@@ -37,7 +38,7 @@ class MassExpiryIT {
             }
             NodeProcess leader = cluster.grow(3).awaitLeader();
             try (Wire wire = new Wire(leader.port())) {
-                // The first pass shows how far ahead the deadlines have to be.
+                // The duration of the first fill determines how far in the future the expiry times must be.
                 long start = System.currentTimeMillis();
                 fill(wire, start + Duration.ofDays(1).toMillis());
                 long now = System.currentTimeMillis();

@@ -21,17 +21,23 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code follow} at Valkey and at later versions of Redis. {@code NEWER_SERVERS} lists their programs, as {@code PATH} lists folders. */
+/**
+ * Tests {@code follow} against Valkey and newer versions of Redis. {@code NEWER_SERVERS} lists the server executables,
+ * separated as in {@code PATH}.
+ */
 @Tag("long")
 class NewerServersIT {
-    /** These leave something in a dump that 7.0 does not have. */
+    /** Commands that leave data in a dump which Redis 7.0 does not have. */
     private static final String BEFORE =
             """
             XADD once IDMP producer first * f v
             XGROUP CREATE once g 0
             """;
 
-    /** Each server knows only some of these, and sends others to its replicas in a form that 7.0 lacks. */
+    /**
+     * Commands sent during replication. Each server supports only some of them, and replicates some in a form that
+     * Redis 7.0 lacks.
+     */
     private static final String AFTER =
             """
             SET k a
@@ -97,8 +103,8 @@ class NewerServersIT {
                 assertEquals(List.of("smessage", "news", "moved"), subscriber.receive());
             }
             ask(source, "CONFIG", "SET", "min-replicas-to-write", 0);
-            // Redis 7.0 and newer servers pack an element of 16,378 bytes in different ways. Huck reads both, and
-            // writes the first.
+            // Redis 7.0 and newer servers pack an element of 16,378 bytes differently. Huck reads both forms and writes
+            // the form of 7.0.
             try (Wire wire = new Wire(source.port())) {
                 assertEquals(wire.call("XRANGE", "long", "-", "+"), node.ask("XRANGE", "long", "-", "+"));
                 assertEquals(List.of(1L, 1L), List.of(wire.call("DEL", "long"), node.ask("DEL", "long")));
@@ -107,7 +113,7 @@ class NewerServersIT {
         }
     }
 
-    /** Returns those that were refused. */
+    /** Sends each line as a command, and returns the lines that the server refused. */
     private static List<String> sendAll(RedisServer source, String lines) throws Exception {
         List<String> refused = new ArrayList<>();
         for (String line : lines.lines().toList()) {

@@ -22,13 +22,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients and tools ask of a server rather than of its data, side by side with a real redis-server. */
+/**
+ * Compares the replies to server administration commands, such as {@code CONFIG} and {@code CLIENT}, with those of a
+ * real redis-server.
+ */
 @Tag("ci")
 class NodeAgreementIT {
     private static final Path MANUAL = Path.of(System.getProperty("huck.home"), "docs/redis/compatibility.md");
     private static final String HEADING = "## Commands that are missing";
 
-    /** One command a line; nothing has changed either server before. */
+    /** The commands to compare, one per line. Both servers start in their initial state. */
     private static final String COMMANDS =
             """
             READONLY x
@@ -115,7 +118,7 @@ class NodeAgreementIT {
         assertEquals(String.join("\n", theirs), String.join("\n", ours));
     }
 
-    /** Each command and subcommand of Redis is either the clone's too, or in the manual's list of what is missing. */
+    /** Every command and subcommand of Redis must be either implemented or in the manual's list of missing commands. */
     @Test
     void manualListsExactlyTheCommandsThatAreMissing() throws Exception {
         if (!((String) there.call("INFO", "server")).contains("redis_version:7.0.")) {
@@ -132,7 +135,7 @@ class NodeAgreementIT {
         return names;
     }
 
-    /** The names in the first column of the table, as {@code COMMAND LIST} writes them. */
+    /** Returns the command names in the first column of the manual's table, in the format of {@code COMMAND LIST}. */
     private static Set<String> listed() throws IOException {
         Set<String> names = new TreeSet<>();
         Files.readAllLines(MANUAL).stream()

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Transactions on a real node, which answers some commands itself. */
+/** Tests transactions on a real node, which has built-in commands in addition to those of the state machine. */
 class NodeTransactionsTest {
     private static final Failure ABORTED = new Failure("EXECABORT Transaction discarded because of previous errors.");
 
@@ -124,7 +124,7 @@ class NodeTransactionsTest {
             assertTrue(assertInstanceOf(Failure.class, line(client, "MULTI"))
                     .message()
                     .startsWith("NOPERM"));
-            assertEquals("OK", line(client, "SET a 1"), "nothing is collected");
+            assertEquals("OK", line(client, "SET a 1"), "no command is queued");
         }
     }
 
@@ -163,7 +163,7 @@ class NodeTransactionsTest {
             }
             Wire last = clients.get(clients.size() - 1);
             line(last, "MULTI");
-            assertEquals("QUEUED", last.call("SET", "a", megabyte), "others have given theirs back");
+            assertEquals("QUEUED", last.call("SET", "a", megabyte), "other clients have released their memory");
             assertEquals(List.of("OK"), line(last, "EXEC"));
         } finally {
             for (Wire client : clients) {
@@ -179,7 +179,9 @@ class NodeTransactionsTest {
         }
     }
 
-    /** What is read from a socket together is one array, which every command of it refers to. */
+    /**
+     * Commands that are read from a socket together share one buffer, which must not be counted once for each command.
+     */
     @Test
     void manyShortCommandsAreNoLongTransaction() throws Exception {
         try (Wire client = connect()) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Keyspace notifications side by side with those of a real redis-server. */
+/** Compares keyspace notifications with those of a real redis-server. */
 @Tag("ci")
 class NotificationsIT {
     private static final int COMMANDS = Integer.getInteger("huck.agreement.commands", 4_000);
@@ -38,7 +38,7 @@ class NotificationsIT {
         RandomCommands commands = new RandomCommands(
                 machine.commands(),
                 RandomGeneratorFactory.of("L64X128MixRandom").create(SEED),
-                // After these, the two have different data.
+                // These commands are left out because they leave the two servers with different data.
                 List.of("pfadd", "pfcount", "pfmerge", "spop", "zrangestore", "zremrangebylex"));
         try (RedisServer redis = new RedisServer(folder);
                 RedisServer.Connection theirs = redis.connect();
@@ -55,7 +55,7 @@ class NotificationsIT {
                 node.published();
                 theirs.ask(command);
                 ours.ask(command);
-                // Redis tells it twice if MSET names a key twice.
+                // Duplicates are ignored because Redis notifies twice if MSET names a key twice.
                 List<String> expected =
                         published(marker, listener).stream().distinct().toList();
                 List<String> actual = node.published().stream().distinct().toList();
@@ -70,7 +70,7 @@ class NotificationsIT {
         }
     }
 
-    /** What a subscriber got before a message that marks the end. */
+    /** Publishes an end marker, and returns the messages that the subscriber received before the marker. */
     private static List<String> published(RedisServer.Connection marker, RedisServer.Connection listener)
             throws IOException {
         List<String> all = new ArrayList<>();

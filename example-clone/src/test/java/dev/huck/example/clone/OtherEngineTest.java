@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same replies, by all that a client meets, where something else than Raft replicates. */
+/** Repeats the basic command tests through a real client connection to a {@code SoloNode}, whose engine is not Raft. */
 class OtherEngineTest extends CommandsTest {
     @TempDir
     Path folder;

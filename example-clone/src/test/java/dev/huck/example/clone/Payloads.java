@@ -8,15 +8,15 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 
-/** Values in the encodings that Redis 7.0 does not write, put together by hand. */
+/** Hand-written {@code DUMP} payloads in encodings that Redis 7.0 does not write. */
 final class Payloads {
     /**
-     * A value.
+     * One sample payload with its expected content.
      *
-     * @param content hexadecimal bytes, and 'text'
-     * @param read the command that shows it at the key k
-     * @param shown the words of that command's reply
-     * @param isOld whether Redis 7.0 reads it
+     * @param content the payload as hexadecimal bytes and 'quoted text'
+     * @param read a command that reads the value from the key {@code k}
+     * @param shown the expected words of that command's reply
+     * @param isOld whether Redis 7.0 can read the payload
      */
     record Sample(String name, String content, String read, String shown, boolean isOld) {
         byte[] payload() {
@@ -29,9 +29,9 @@ final class Payloads {
         }
     }
 
-    /** a, 5 */
+    /** A ziplist with the elements a and 5. */
     private static final String ZIPLIST = "10 10000000 0d000000 0200 00 01 'a' 03 f6 ff";
-    /** One node with the entries 1-1 (f v), 1-2 (deleted) and 2-0 (g w). */
+    /** A stream node with the entries 1-1 (f v), 1-2 (deleted) and 2-0 (g w). */
     private static final String ENTRIES = "01 10 0000000000000001 0000000000000001 39 39000000 1600"
             + " 0201 0101 0101 81'f'02 0001"
             + " 0201 0001 0001 81'v'02 0401"
@@ -103,7 +103,7 @@ final class Payloads {
         return sealed(HexFormat.of().parseHex(hex));
     }
 
-    /** With a version, and the right checksum. */
+    /** Appends the RDB version and a correct checksum to the content. */
     static byte[] sealed(byte[] content) {
         return Payload.of(out -> {
             for (byte one : content) {
@@ -112,7 +112,7 @@ final class Payloads {
         });
     }
 
-    /** The strings and numbers of a reply. */
+    /** Returns the strings and numbers of a reply, separated by spaces. */
     static String words(RecordedReply reply) {
         return String.join(
                 " ",

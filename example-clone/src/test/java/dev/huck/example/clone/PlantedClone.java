@@ -14,7 +14,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** Clones with a bug in their writes. Each instance has a number, from which it gets a clock or random numbers of its own. */
+/**
+ * Variants of the clone with a planted bug in their writes. Each instance has a number, from which it derives its own
+ * clock skew or random seed.
+ */
 final class PlantedClone {
     private static final long SKEW = 30_000_000;
 
@@ -44,7 +47,7 @@ final class PlantedClone {
 
     private static boolean isInScript() {
         return StackWalker.getInstance()
-                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith(".CommonCommands")));
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().endsWith(".TransactionBuiltins")));
     }
 
     static Supplier<Machine> evictsWhatItLikes() {
@@ -55,7 +58,7 @@ final class PlantedClone {
         });
     }
 
-    /** The element is taken, and the reply is that the time was over. */
+    /** Plants a bug: a blocked pop removes its element but replies as if it had timed out. */
     static Supplier<Machine> losesWhatItWaitedFor() {
         return planted((node, commands) -> handler -> (context, command, reply) -> {
             handler.run(context, command, context.hasWaited() ? new RecordedReply() : reply);
@@ -65,7 +68,10 @@ final class PlantedClone {
         });
     }
 
-    /** Keeps its own note of who waits, and so does not hear when a client leaves: the next element is taken for it. */
+    /**
+     * Plants a bug: the state machine tracks blocked clients itself, so it misses a disconnect and pops the next
+     * element for the disconnected client.
+     */
     static Supplier<Machine> servesClientsThatHaveLeft() {
         return planted((node, commands) -> handler -> (context, command, reply) -> {
             handler.run(context, command, reply);
@@ -114,7 +120,7 @@ final class PlantedClone {
         });
     }
 
-    /** An object that does something else for one method. */
+    /** Returns a proxy of an object in which one method is replaced. */
     private static <T> T with(Class<T> type, T real, String name, BiFunction<T, Object[], Object> instead) {
         return type.cast(
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Pops whose reply does not reach their client. */
+/** Tests that popped elements are pushed back if the reply does not reach the client. */
 class PutBackTest {
     private final DirectNode node = new DirectNode(new CloneMachine());
 
@@ -50,7 +50,7 @@ class PutBackTest {
             strings = {"BLMPOP 0 1 list LEFT COUNT 9", "BLMPOP 0 1 list RIGHT COUNT 9", "BZMPOP 0 1 set MIN COUNT 9"})
     void muchIsPutBackInParts(String pop) {
         node.line(
-                "config-set redeliver-after 0"); // Otherwise the cluster has the elements, and one command names them.
+                "config-set redeliver-after 0"); // With redelivery on, the elements would be in the replicated state, and one short command would push them back.
         for (int i = 0; i < 10; i++) {
             node.send("RPUSH", "list", i + "x".repeat(100_000));
             node.send("ZADD", "set", i, i + "x".repeat(100_000));

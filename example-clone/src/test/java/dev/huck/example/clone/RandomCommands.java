@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Random commands of a table, by the syntax that is declared for their help: so a new command is among them without further
- * ado. Most make sense; some have arguments too many, too few, or of the wrong kind.
+ * Generates random commands from the syntax that a command table declares for its help, so new commands are covered
+ * automatically. Most generated commands are valid; some have too many, too few or malformed arguments.
  */
 final class RandomCommands {
     private static final String[] TEXTS = {
@@ -39,12 +39,12 @@ final class RandomCommands {
     };
     private static final String[] POSITIONS = {"0", "1", "2", "5", "-1", "-2", "-9", "100", "x", ""};
     private static final String[] FILLING = {"hset", "rpush", "sadd", "zadd", "zadd"};
-    /** Far away, so that nothing expires between two servers; or wrong. */
+    /** TTL arguments that are either invalid or so long that no key expires while two servers are compared. */
     private static final String[] TIMES = {
         "100000", "200000", "300000", "0", "-1", "x", "9223372036854775807", "9223372036854775"
     };
 
-    /** Few, so that commands often meet the same ones; and some that are too long or too many to be packed. */
+    /** A small set of members, so that commands often use the same members. */
     private static final String[] MEMBERS = {"a", "b", "c", "d", "1", "2", "-3", "", "a", "b", "1", "2"};
 
     private static final String[] SCORES = {
@@ -101,16 +101,16 @@ final class RandomCommands {
     private final RandomPlaces places;
     private boolean large;
 
-    /** Commands whose keys do not expire meanwhile. */
+    /** Creates a generator whose keys do not expire during a test. */
     RandomCommands(CommandTable table, RandomGenerator random, List<String> without) {
         this(table, random, without, TIMES);
     }
 
     /**
-     * Creates a source of commands.
+     * Creates a generator with the given TTL arguments.
      *
-     * @param without names that it leaves out
-     * @param times in how many seconds or milliseconds keys expire
+     * @param without the names of commands not to generate
+     * @param times the TTL arguments to choose from, in seconds or milliseconds
      */
     RandomCommands(CommandTable table, RandomGenerator random, List<String> without, String... times) {
         this.random = random;
@@ -125,11 +125,11 @@ final class RandomCommands {
                 .filter(spec -> !spec.name().contains("|") && !without.contains(spec.name()))
                 .filter(spec -> !spec.flags().contains("internal") && !containers.contains(spec.name()))
                 .filter(spec -> !spec.flags().contains("admin"))
-                .filter(spec -> !Set.of("dump", "restore").contains(spec.name())) // Payloads differ from Redis's.
+                .filter(spec -> !Set.of("dump", "restore").contains(spec.name())) // These commands are left out because their payloads differ from those of Redis.
                 .toList();
     }
 
-    /** Lets collections get more elements than are packed. */
+    /** Makes the generator build collections that are too large to be packed. */
     RandomCommands large() {
         large = true;
         return this;
@@ -137,7 +137,7 @@ final class RandomCommands {
 
     Command next() {
         CommandSpec spec = specs.get(random.nextInt(specs.size()));
-        if (random.nextInt(4) == 0) { // Far more commands take something away.
+        if (random.nextInt(4) == 0) { // Favor commands that add elements, because far more commands remove elements.
             String name = any(FILLING);
             spec = specs.stream()
                     .filter(other -> other.name().equals(name))
@@ -155,19 +155,21 @@ final class RandomCommands {
                 default -> Command.of("FUNCTION", "LOAD", "REPLACE", any(LIBRARIES));
             };
         }
-        // Else there would never be much data, and only few differences between commands that find none.
+        // These commands are made rare. Otherwise there would be little data, and commands on missing keys reveal few
+        // differences.
         boolean isRare = spec.name().startsWith("flush")
                 || spec.flags().contains("blocking")
                 || spec.name().equals("discard");
         return isRare && random.nextInt(20) != 0 ? next() : command(spec);
     }
 
-    /** These have sources of their own. */
+    /** Returns a stream or geo command. These commands have their own generators. */
     Command nextOfStreamsOrPlaces() {
         String line = random.nextInt(4) == 0 ? places.next() : streams.next();
         List<String> words = new ArrayList<>(List.of(line.split(" +")));
         String name = words.remove(0);
-        // No other number may become a time, or a key that has distances.
+        // Only later arguments are mutated, so that no other number shifts into the position of a time or of a key with
+        // distances.
         int from = name.endsWith("claim") ? 4 : Math.max(words.indexOf("BLOCK"), words.indexOf("IDLE")) + 2;
         if (from < words.size() && name.matches("x.*|geo.*") && random.nextInt(15) == 0) {
             if (random.nextBoolean()) {
@@ -191,10 +193,10 @@ final class RandomCommands {
             words.set(from + 1, any(bounds));
         }
         if (spec.name().startsWith("sort") && words.contains("BY")) {
-            words.set(0, "list" + random.nextInt(3)); // Sets have no order that decides between equal weights.
+            words.set(0, "list" + random.nextInt(3)); // Use a list, because a set has no defined order for elements with equal weights.
         }
         int weights = words.indexOf("WEIGHTS");
-        if (weights > 0 && random.nextInt(10) > 0) { // One for each key.
+        if (weights > 0 && random.nextInt(10) > 0) { // Generate exactly one weight for each key.
             while (weights + 1 < words.size()
                     && !List.of("AGGREGATE", "WITHSCORES").contains(words.get(weights + 1))) {
                 words.remove(weights + 1);
@@ -210,10 +212,10 @@ final class RandomCommands {
             words.add(random.nextInt(words.size() + 1), any(TEXTS));
         }
         if (spec.name().endsWith("scan") && !words.isEmpty()) {
-            words.addAll(List.of("COUNT", "100000")); // All at once, because cursors are not comparable.
+            words.addAll(List.of("COUNT", "100000")); // Scan everything in one page, because the cursors of two servers are not comparable.
         }
         if (spec.flags().contains("blocking") && !words.isEmpty()) {
-            words.set(spec.name().endsWith("mpop") ? 0 : words.size() - 1, any(PATIENCE)); // Never for long.
+            words.set(spec.name().endsWith("mpop") ? 0 : words.size() - 1, any(PATIENCE)); // Blocking commands get only short timeouts.
         }
         return Command.of(
                 spec.name(),
@@ -254,7 +256,7 @@ final class RandomCommands {
             case "field", "member", "pivot" -> member();
             case "score" -> any(SCORES);
             case "min", "max" -> any(spec.name().contains("lex") ? LEX_BOUNDS : BOUNDS);
-            case "from", "to" -> ""; // It depends on what follows.
+            case "from", "to" -> ""; // The bound is filled in later, because it depends on the options that follow.
             case "weight" -> any("1", "2", "-1", "0", "0.5", "1", "2", "inf", "x");
             case "numkeys" -> any("1", "1", "2", "0", "-1", "x");
             case "limit", "rank", "len" -> any("0", "1", "2", "3", "-1", "x");
@@ -283,7 +285,7 @@ final class RandomCommands {
         };
     }
 
-    /** Mostly one that has a value of the command's type. */
+    /** Returns a random key, usually a key that holds the command's data type. */
     private String key(CommandSpec spec) {
         if (spec.name().startsWith("sort")) {
             return any("list", "set", "sorted-set") + random.nextInt(3);
@@ -311,7 +313,7 @@ final class RandomCommands {
         return String.valueOf(text);
     }
 
-    /** A command as a person would type it. */
+    /** Formats a command as a user would type it. */
     static String spelled(Command command) {
         StringBuilder text = new StringBuilder(command.name());
         for (int i = 0; i < command.count(); i++) {

@@ -2,10 +2,16 @@ package dev.huck.example.clone;
 
 import java.util.random.RandomGenerator;
 
-/** Random geo commands, with places that are near enough to find each other: in one town, and at the edges of the map. */
+/**
+ * Generates random geo commands. The locations are clustered, in one town and at the edges of the map, so that searches
+ * find results.
+ */
 final class RandomPlaces {
     private static final double[][] CENTERS = {{13.4, 52.5}, {13.4, 52.5}, {0, 0}, {179.9, -70}, {-179.9, 84.9}};
-    /** Only the order of its members is read: the last bit of a sine depends on the library. */
+    /**
+     * The key for stored distances. Only the order of its members is compared, because the last bit of a sine depends
+     * on the math library.
+     */
     private static final String DISTANCES = "distances";
 
     private final RandomGenerator random;
@@ -14,7 +20,7 @@ final class RandomPlaces {
         this.random = random;
     }
 
-    /** A command, with spaces between its words. */
+    /** Returns a random geo command as space-separated words. */
     String next() {
         String key = random.nextInt(30) == 0 ? any("list0", "none") : "geo" + random.nextInt(2);
         String circle = any("georadius " + key + " " + place(), "georadiusbymember " + key + " " + member()) + " "
@@ -36,7 +42,7 @@ final class RandomPlaces {
         };
     }
 
-    /** No two are the same: Redis has no certain order for equal distances. */
+    /** Returns random coordinates. Locations never repeat, because Redis has no defined order for equal distances. */
     private String place() {
         if (random.nextInt(50) == 0) {
             return any("181 0", "0 85.06", "x 1", "1 inf", "180 " + random.nextDouble(-85, 85));
@@ -67,7 +73,7 @@ final class RandomPlaces {
         return maybe(times, "WITHDIST") + maybe(times, "WITHCOORD") + maybe(times, "WITHHASH");
     }
 
-    /** Words, one time in so many. */
+    /** Returns the words with a probability of one in {@code times}, and otherwise an empty string. */
     private String maybe(int times, String words) {
         return random.nextInt(times) == 0 ? " " + words : "";
     }

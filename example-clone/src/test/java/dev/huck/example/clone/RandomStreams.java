@@ -2,7 +2,10 @@ package dev.huck.example.clone;
 
 import java.util.random.RandomGenerator;
 
-/** Random commands for streams. Their declared syntax is not enough: they have to meet IDs, groups and consumers that exist. */
+/**
+ * Generates random stream commands. The declared syntax is not enough for these, because they must refer to existing
+ * IDs, groups and consumers.
+ */
 final class RandomStreams {
     private static final String GREATEST = "18446744073709551615";
     private static final String[] ODD_IDS = {
@@ -22,25 +25,25 @@ final class RandomStreams {
         GREATEST + "0",
         GREATEST + "-" + GREATEST
     };
-    /** Milliseconds that no test takes. */
+    /** A duration in milliseconds that is longer than any test. */
     private static final long LONG_AGO = 100_000_000;
 
     private final RandomGenerator random;
     private final boolean mayTellTime;
-    /** New IDs are near it. */
+    /** The approximate highest ID, near which new IDs are generated. */
     private long top = 10;
 
     /**
-     * Creates a source of commands.
+     * Creates a generator of stream commands.
      *
-     * @param mayTellTime whether results may depend on the clock
+     * @param mayTellTime whether the results of the commands may depend on the clock
      */
     RandomStreams(RandomGenerator random, boolean mayTellTime) {
         this.random = random;
         this.mayTellTime = mayTellTime;
     }
 
-    /** A command, with spaces between its words. */
+    /** Returns a random stream command as space-separated words. */
     String next() {
         String key = key();
         String group = key + " " + group();
@@ -120,7 +123,7 @@ final class RandomStreams {
         return maybe(2, "COUNT " + any("1", "1", "2", "2", "5", "0", "-1"));
     }
 
-    /** Rare, as Redis takes up to a tenth of a second to find that the time is over. */
+    /** The {@code BLOCK} option is rare, because Redis takes up to a tenth of a second to notice a timeout. */
     private String block() {
         return maybe(200, "BLOCK 1");
     }
@@ -151,7 +154,7 @@ final class RandomStreams {
         return maybe(4, "ENTRIESREAD " + any("0", "3", "-1", "-2"));
     }
 
-    /** Words, one time in so many. */
+    /** Returns the words with a probability of one in {@code times}, and otherwise an empty string. */
     private String maybe(int times, String words) {
         return random.nextInt(times) == 0 ? " " + words : "";
     }

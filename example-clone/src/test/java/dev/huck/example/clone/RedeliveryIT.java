@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Workers at three nodes with {@code redeliver-after}. */
+/** Tests {@code redeliver-after} with queue workers on a cluster of real processes. */
 @Timeout(180)
 @Tag("ci")
 class RedeliveryIT {
@@ -121,18 +121,18 @@ class RedeliveryIT {
         return workers;
     }
 
-    /** Until its node dies. */
+    /** Pops jobs until the worker's node goes down. */
     private void work(NodeProcess node) {
         try (Wire wire = new Wire(node.port())) {
             while (wire.call("BLPOP", "jobs", 0) instanceof List<?> popped) {
                 received.add(popped.get(1));
             }
         } catch (IOException e) {
-            // It has died.
+            // The node has gone down.
         }
     }
 
-    /** Returns null while something may still come back. */
+    /** Pops all remaining jobs. Returns null while a job may still be redelivered. */
     private Boolean takeAll(NodeProcess node) throws IOException {
         if (node.insist("LPOP", "jobs", JOBS) instanceof List<?> popped) {
             received.addAll(popped);
@@ -141,7 +141,7 @@ class RedeliveryIT {
         return (isAllBack && node.insist("LLEN", "jobs").equals(0L)) ? true : null;
     }
 
-    /** The reply is far longer than the sockets' buffers. */
+    /** The reply is much larger than the socket buffers. */
     @Test
     void replyThatIsStillInTheNodeIsNotConfirmed() throws Exception {
         try (ClusterProcesses cluster = ClusterProcesses.steady(folder)) {
@@ -216,7 +216,7 @@ class RedeliveryIT {
                 }
             }
         }
-        for (int i = 0; i < 100; i++) { // Clients that close as soon as they have the reply.
+        for (int i = 0; i < 100; i++) { // These clients disconnect as soon as they have the reply.
             leader.ask("RPUSH", "jobs", i);
             shared.nodes().get(i % 3).ask("BLPOP", "jobs", 0);
         }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Pops with {@code redeliver-after}. */
+/** Tests the redelivery of unconfirmed pops after {@code redeliver-after}. */
 class RedeliveryTest {
     private DirectNode node = new DirectNode(new CloneMachine());
     private List<Result> before = List.of();

@@ -33,19 +33,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The clone's commands side by side with a real redis-server, where there is one: the same replies to the letter. */
+/**
+ * Sends the same commands to the clone and to a real redis-server, if one is installed, and checks that the replies are
+ * identical.
+ */
 @Tag("ci")
 class RedisAgreementIT {
     private static final int COMMANDS = Integer.getInteger("huck.agreement.commands", 60_000);
-    /** This many differences are shown. */
+    /** The test stops after this many differences. */
     private static final int DIFFERENT = 10;
 
-    /** Before one command in this many, its key expires. */
+    /** For one command in this many, the test first lets the command's key expire. */
     private static final int EXPIRY = 200;
 
     private static final long SEED = Long.getLong("huck.agreement.seed", 42);
 
-    /** Commands whose replies are not compared to the letter. */
+    /** The commands whose replies are normalized before they are compared. */
     private static final Set<String> LOOSE = Set.of(
             "expiretime",
             "hgetall",
@@ -82,7 +85,7 @@ class RedisAgreementIT {
     @BeforeEach
     void startRedis() throws Exception {
         Programs.require("redis-server");
-        redis = new RedisServer(folder, "--hz", "500"); // It ends commands that wait only this often in a second.
+        redis = new RedisServer(folder, "--hz", "500"); // Redis checks the timeouts of blocked clients only this many times a second.
     }
 
     @AfterEach
@@ -92,7 +95,9 @@ class RedisAgreementIT {
         }
     }
 
-    /** From several clients, as transactions depend on what others do meanwhile. */
+    /**
+     * The commands come from several clients, because a transaction depends on the concurrent writes of other clients.
+     */
     @Test
     void randomCommandsGetTheRepliesOfRedis() throws Exception {
         compare(RandomCommands::next, COMMANDS);
@@ -103,7 +108,7 @@ class RedisAgreementIT {
         compare(commands -> commands.large().next(), COMMANDS);
     }
 
-    /** Among all the others they seldom get long. */
+    /** Streams get their own run, because among all other commands they seldom grow long. */
     @Test
     void streamsAndPlacesAreNoDifferent() throws Exception {
         compare(RandomCommands::nextOfStreamsOrPlaces, COMMANDS / 3);
@@ -116,9 +121,10 @@ class RedisAgreementIT {
         RandomCommands commands = new RandomCommands(
                 machine.commands(),
                 random,
-                // What HyperLogLogIT compares differs in the estimate that Redis stores when it is asked for it.
+                // HyperLogLogIT compares these commands. Their stored bytes differ, because Redis caches the estimate
+                // on PFCOUNT.
                 List.of("pfadd", "pfcount", "pfmerge"));
-        // With larger blocks, trimming would seldom find a whole one.
+        // With larger stream blocks, approximate trimming would seldom find a whole block to remove.
         redis.ask(Command.of("CONFIG", "SET", Settings.STREAM_BLOCK, 4));
         node.send("config-set", Settings.STREAM_BLOCK, 4);
         List<Pair> clients = new ArrayList<>();
@@ -141,7 +147,7 @@ class RedisAgreementIT {
                 continue;
             }
             if (client.inTransaction && (LOOSE.contains(command.name()) || isByLex(command))) {
-                continue; // EXEC would have its reply among others.
+                continue; // These replies can't be normalized inside the reply to EXEC.
             }
             if (!client.inTransaction && command.count() > 0 && random.nextInt(EXPIRY) == 0) {
                 sent.add(letExpire(node, client, command.bytes(0)));
@@ -160,7 +166,7 @@ class RedisAgreementIT {
                 if (client.inTransaction || different.size() == DIFFERENT) {
                     break;
                 }
-                redis.ask(Command.of("FLUSHALL")); // There may be more, and most of them in other commands.
+                redis.ask(Command.of("FLUSHALL")); // Start again with empty data, to find further differences in other commands.
                 node.send("FLUSHALL");
                 continue;
             }
@@ -178,7 +184,10 @@ class RedisAgreementIT {
         assertTrue(errors > count / 50 && errors < count / 2, errors + " errors: a poor mix");
     }
 
-    /** Lets a key's time run out at both. Redis removes it, so the clone has to behave as if it had done that too. */
+    /**
+     * Lets a key expire on both servers. Redis removes the key, and the clone must behave as if it had removed the key
+     * too.
+     */
     private static Command letExpire(DirectNode node, Pair client, byte[] key) throws Exception {
         Command expire = Command.of("PEXPIRE", key, 1);
         node.clock(System.currentTimeMillis());
@@ -190,7 +199,7 @@ class RedisAgreementIT {
         return expire;
     }
 
-    /** Of values as they were set; Redis also remembers how they came to be. */
+    /** Only freshly set values are compared, because in Redis the encoding also depends on a value's history. */
     @Test
     void valuesHaveTheEncodingsOfRedis() throws Exception {
         DirectNode.Client node = new DirectNode(new CloneMachine()).connect();
@@ -217,7 +226,7 @@ class RedisAgreementIT {
         }
     }
 
-    /** A client of each. */
+    /** A connection to the clone and a connection to Redis, which receive the same commands. */
     private static final class Pair {
         final DirectNode.Client node;
         final RedisServer.Connection redis;
@@ -240,9 +249,9 @@ class RedisAgreementIT {
 
     private static boolean isArbitraryInRedis(Command command) {
         return switch (command.name()) {
-            // It overflows in Redis 7.0. The clone refuses it, as later versions do.
+            // This rank overflows in Redis 7.0. The clone refuses it, as later versions of Redis do.
             case "lpos" -> RandomCommands.spelled(command).contains("'RANK' '" + Long.MIN_VALUE);
-            // With a limit, Redis does not keep the order of elements whose texts are equal.
+            // With LIMIT, Redis does not keep the order of elements whose sort keys are equal.
             case "sort", "sort_ro" -> words(command).containsAll(List.of("BY", "ALPHA", "LIMIT"));
             default -> false;
         };
@@ -252,7 +261,10 @@ class RedisAgreementIT {
         return command.name().contains("lex") || words(command).contains("BYLEX");
     }
 
-    /** A range of texts is undefined if scores differ. The clone has Redis's answer only for small sets, and without a limit. */
+    /**
+     * A lexicographic range is undefined if the scores differ. The clone then matches Redis only for small sorted sets
+     * and without {@code LIMIT}.
+     */
     private boolean isUncertain(Pair client, Command command) throws IOException {
         for (String word : words(command)) {
             List<String> encoding =
@@ -270,7 +282,10 @@ class RedisAgreementIT {
         return false;
     }
 
-    /** Each has popped other members at random. If Redis's choice stayed, every run would take another course, whatever the seed. */
+    /**
+     * Adds popped members back, because each server has popped different random members. Keeping the choice of Redis
+     * would make runs with the same seed differ.
+     */
     private static void putBack(Pair client, byte[] key, List<String> ours, List<String> theirs) throws IOException {
         Command exists = Command.of("EXISTS", key);
         List<String> isLeft = client.redis.ask(exists).spelled();
@@ -292,7 +307,7 @@ class RedisAgreementIT {
         return arguments.size() > 1 ? Command.of("SADD", arguments.toArray()) : Command.of("SCARD", key);
     }
 
-    /** The last commands that have an argument in common with one, and that one. */
+    /** Returns the most recent commands that share an argument with the given command, including that command. */
     private static String history(List<Command> sent, Command last) {
         Set<String> words = words(last);
         List<String> some = sent.stream()
@@ -307,9 +322,9 @@ class RedisAgreementIT {
         return IntStream.range(0, command.count()).mapToObj(command::string).collect(Collectors.toSet());
     }
 
-    /** Leaves out what may differ: the order of keys, which one is random, and times in streams. */
+    /** Normalizes the parts of a reply that may differ: the order of keys, random choices, and stream timestamps. */
     private static List<String> comparable(Command command, List<String> original) {
-        // Redis calculates with minus zero, and forgets it in small sorted sets.
+        // Redis keeps negative zero in calculations, but loses the sign in small sorted sets.
         List<String> reply = original.stream()
                 .map(part -> part.equals("$-0") || part.equals(",-0") ? part.charAt(0) + "0" : part)
                 .toList();
@@ -336,7 +351,7 @@ class RedisAgreementIT {
         };
     }
 
-    /** Leaves out when entries were delivered and consumers seen, and the size of a tree that only Redis has. */
+    /** Masks delivery times, consumer seen times and the size of the radix tree, which only Redis has. */
     private static List<String> withoutTimes(List<String> reply) {
         List<String> rest = new ArrayList<>(reply);
         for (int i = 1; i < reply.size(); i++) {
@@ -350,7 +365,7 @@ class RedisAgreementIT {
         return rest;
     }
 
-    /** Sorts what comes in pairs. */
+    /** Sorts the field-value pairs of a reply. */
     private static List<String> pairs(List<String> reply, int from) {
         List<String> sorted = new ArrayList<>();
         for (int i = from; i + 1 < reply.size(); i += 2) {
@@ -361,7 +376,10 @@ class RedisAgreementIT {
         return sorted;
     }
 
-    /** The two get a command one after the other, and on a busy machine seconds may pass in between. */
+    /**
+     * Whether two TTL replies are close enough. The servers get a command one after the other, and on a busy host
+     * seconds may pass in between.
+     */
     private static boolean isNearlySameTime(Command command, List<String> theirs, List<String> ours) {
         if (!command.name().matches("p?(ttl|expiretime)")
                 || !theirs.get(0).matches(":\\d+")
@@ -387,9 +405,8 @@ class RedisAgreementIT {
             for (Result name : elements(answer(client, Command.of("COMMAND", "LIST")))) {
                 Command info = Command.of("COMMAND", "INFO", name.asString());
                 Result theirs = elements(redis.ask(info).result()).get(0);
-                // Since Redis 7.2 the command that is asked about may have no arguments, as here. Of SORT, Redis does
-                // not say where
-                // its other keys are. MOVE needs memory here.
+                // Known differences: COMMAND GETKEYS accepts a command without arguments, as in Redis 7.2; Redis does
+                // not give the positions of SORT's other keys; MOVE needs memory in the clone.
                 boolean changed = name.asString().startsWith("command|getkeys")
                         || name.asString().startsWith("sort")
                         || name.asString().equals("move");
@@ -415,7 +432,10 @@ class RedisAgreementIT {
         return ((Result.Array) result.orThrow()).elements();
     }
 
-    /** All but hints for proxies, notes for people, and subcommands, which are compared one by one. Sets have no order. */
+    /**
+     * Returns the comparable fields of a {@code COMMAND INFO} entry, with sets sorted. Tips, notes and subcommands are
+     * left out; subcommands are compared separately.
+     */
     private static List<String> description(Result info) {
         List<Result> fields = elements(info);
         List<String> description = new ArrayList<>(List.of("" + fields.get(0), "" + fields.get(1)));

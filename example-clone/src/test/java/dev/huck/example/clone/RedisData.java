@@ -8,7 +8,7 @@ import dev.huck.raft.api.Command;
 import java.io.IOException;
 import java.util.List;
 
-/** Fills a real Redis with data of all types and encodings, and sums up what one has. */
+/** Fills a real Redis with data of all types and encodings, and computes a digest of a server's data. */
 final class RedisData {
     static final String LIBRARY = "#!lua name=lib\nredis.register_function('answer', function() return 42 end)";
 
@@ -58,7 +58,7 @@ final class RedisData {
             redis.call('XADD', 'highest', '18446744073709551615-18446744073709551615', 'f', 'v')
             """;
 
-    /** What {@code DEBUG DIGEST} leaves out: deadlines, and all of a stream but its entries. */
+    /** A script that digests the data which {@code DEBUG DIGEST} omits: expiry times and the metadata of streams. */
     private static final String REST =
             """
             local own = {['radix-tree-keys'] = 1, ['radix-tree-nodes'] = 1, ['seen-time'] = 1, ['entries'] = 1,
@@ -93,13 +93,13 @@ final class RedisData {
         ask(redis, "FUNCTION", "LOAD", LIBRARY);
     }
 
-    /** Equal for servers with equal data. */
+    /** Returns a digest that is equal for servers with equal data. */
     static List<String> digest(RedisServer redis) throws IOException {
         return List.of(
                 ask(redis, "DEBUG", "DIGEST"), ask(redis, "EVAL", REST, 0), ask(redis, "FUNCTION", "LIST", "WITHCODE"));
     }
 
-    /** The words of the reply, which must be no error. */
+    /** Sends a command, asserts that the reply is not an error, and returns the words of the reply. */
     static String ask(RedisServer redis, String name, Object... arguments) throws IOException {
         RecordedReply reply = redis.ask(Command.of(name, arguments));
         assertFalse(reply.result().isError(), () -> Payloads.words(reply));

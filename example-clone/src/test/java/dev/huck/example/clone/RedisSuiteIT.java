@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The core units of Redis's own tests, against one node. What they need is downloaded, if it can be had. */
+/** Runs the core units of Redis's own test suite against one node. The suite is downloaded if it is available. */
 @Tag("long")
 class RedisSuiteIT {
     @Test
@@ -18,7 +18,7 @@ class RedisSuiteIT {
     void onlyThoseTestsFailThatAreExpectedTo() throws Exception {
         Programs.require("tclsh");
         String port = Integer.toString(Ports.free());
-        // Other tests keep the processors busy, so a unit may take several times as long as alone.
+        // Other tests keep the CPUs busy, so a unit may take several times as long as it takes alone.
         try (BinProgram suite = new BinProgram("redis-suite", "--port", port, "--patience", "600")) {
             String printed = suite.printed("| all |");
             int skipped = printed.indexOf("SKIPPED: ");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code DUMP} and {@code RESTORE} between the clone and a real redis-server. */
+/** Tests {@code DUMP} and {@code RESTORE} between the clone and a real redis-server. */
 @Tag("ci")
 class RestoreAgreementIT {
     private final DirectNode node = new DirectNode(new CloneMachine());

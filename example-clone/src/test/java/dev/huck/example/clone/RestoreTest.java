@@ -69,7 +69,8 @@ class RestoreTest {
 
     @Test
     void believesNoLength() {
-        // Each claims half a gigabyte or more, which a thousand rounds could not allocate in this time.
+        // Each payload declares half a gigabyte or more, which could not be allocated a thousand times within this time
+        // limit.
         long end = System.nanoTime() + ClusterProcesses.PATIENCE.toNanos() / 2;
         for (int i = 0; i < 1_000; i++) {
             assertTrue(System.nanoTime() < end, "round " + i);
@@ -102,7 +103,7 @@ class RestoreTest {
         assertEquals("100", ask("OBJECT FREQ k"));
     }
 
-    /** The checksums are right, so that the damage gets to the decoders. */
+    /** The checksums are valid, so that the corrupt bytes reach the decoders. */
     @Test
     void aDamagedPayloadIsRefusedAndChangesNothingOrIsAValueLikeAnyOther() {
         List<byte[]> seeds = seeds();
@@ -138,7 +139,7 @@ class RestoreTest {
         }
         for (String adding : List.of("RPUSH k", "SADD k", "ZADD k 1", "HSET k f")) {
             ask("DEL k");
-            ask(adding + " " + "x".repeat(70)); // Too long to be packed.
+            ask(adding + " " + "x".repeat(70)); // The element is too long to be packed.
             ask(adding.replace('f', 'g') + " y");
             payloads.add(dump());
         }

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.huck.raft.api.Result;
 import java.util.Arrays;
 
-/** Expected results in few words. */
+/** Short factory methods for the expected results of tests. */
 final class Results {
     private Results() {}
 

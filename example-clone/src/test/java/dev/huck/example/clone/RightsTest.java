@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Who may do what, for every command that the engine, the transport and the clone have, on nodes of every role. */
+/** Tests ACL permissions for every command of the engine, the transport and the clone, on nodes of every role. */
 class RightsTest {
     private static final String PASSWORD = "a long password";
 
@@ -37,7 +37,7 @@ class RightsTest {
     static final TestCluster CLUSTER = TestCluster.of(2, CloneMachine::new)
             .options(options -> options.password(PASSWORD)
                     .forward(true)
-                    .electionTimeoutMin(Duration.ofSeconds(1)) // roles stay as they are, however busy the machine is
+                    .electionTimeoutMin(Duration.ofSeconds(1)) // long timeouts keep the roles stable on a busy host
                     .electionTimeoutMax(Duration.ofSeconds(2)));
 
     @TempDir
@@ -58,7 +58,7 @@ class RightsTest {
                         .forward(true)
                         .build(),
                 CloneMachine::new);
-        // It joins in the background, and refuses writes until then.
+        // The learner joins in the background, and refuses writes until it has joined.
         ClusterProcesses.await("the learner to join", () -> learner.status().role() == Role.LEARNER ? learner : null);
         try (Wire leader = owner(CLUSTER.node(CLUSTER.leader()))) {
             commands = DescribedCommand.of(leader);
@@ -89,7 +89,10 @@ class RightsTest {
                 Map.of("leader", CLUSTER.node(leader), "follower", CLUSTER.node(1 - leader), "learner", learner));
     }
 
-    /** Sends every command that needs a login, all at once, as none of them may do anything. */
+    /**
+     * Sends every command that requires authentication and returns the errors. The commands are pipelined, because none
+     * of them may take effect.
+     */
     private static Map<String, String> refusals(Wire wire) throws IOException {
         List<DescribedCommand> closed = commands.stream()
                 .filter(command -> !command.flags().contains("no_auth"))
@@ -130,7 +133,7 @@ class RightsTest {
         }
     }
 
-    /** A node knows a user once it has applied the entry. */
+    /** Retries a login, because a node knows a new user only after it has applied the log entry. */
     private static void awaitLogin(Wire wire, String user, String password) throws IOException {
         long end = System.nanoTime() + 10_000_000_000L;
         Object reply = wire.call("AUTH", user, password);
@@ -142,7 +145,7 @@ class RightsTest {
 
     @Test
     void whoKnowsTheNodesPasswordMayDoEverythingOnAnyNode() throws IOException {
-        // These change the connection, or wait, or stop something.
+        // These commands get only a dry run, because they change the connection, block, or stop a client or the node.
         Set<String> left =
                 Set.of("client|reply", "client|kill", "multi", "wait", "monitor", "shutdown", "client|pause");
         for (Map.Entry<String, Node> role : roles().entrySet()) {
@@ -232,7 +235,7 @@ class RightsTest {
             assertEquals("QUEUED", wire.call("SET", "a", 1));
             assertTrue(((Failure) wire.call("SET", "b", 1)).message().startsWith("NOPERM"));
             assertTrue(((Failure) wire.call("EXEC")).message().startsWith("EXECABORT"));
-            // What EXEC becomes, and what a session carries, are no ways around that.
+            // Neither the internal transaction command nor a client session bypasses the permission check.
             String refused = "NOPERM this user has no permissions to ";
             assertEquals(
                     new Failure(refused + "run the 'transaction' command"),
@@ -246,10 +249,15 @@ class RightsTest {
         }
     }
 
-    /** Commands of Huck's that are as harmless as Redis's without a category. */
+    /**
+     * Commands of Huck that need no ACL category, because they are as harmless as the uncategorized commands of Redis.
+     */
     private static final Set<String> PLAIN = Set.of("barrier", "machine", "version");
 
-    /** Without the sentinel's questions, clients would find no leader, as without {@code CLUSTER SLOTS}. */
+    /**
+     * Whether a command needs no ACL category. {@code SENTINEL} is included because, as with {@code CLUSTER SLOTS},
+     * clients need it to find the leader.
+     */
     private static boolean isPlain(String name) {
         return name.endsWith("|help") || name.startsWith("sentinel|") || PLAIN.contains(name);
     }
@@ -309,7 +317,7 @@ class RightsTest {
         return all;
     }
 
-    /** {@code a|{b,c}} and {@code {a,b}|*}. */
+    /** Expands the brace patterns {@code a|{b,c}} and {@code {a,b}|*} into command names. */
     private static List<String> expand(String word) {
         int open = word.indexOf('{');
         if (open < 0) {

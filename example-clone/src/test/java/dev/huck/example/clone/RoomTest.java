@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Short commands that would take much of the heap. */
+/** Tests that short commands which would need a large share of the heap are refused. */
 class RoomTest {
     private static final int HEAP = 8 << 20;
     private static final int ELEMENTS = 60;
@@ -38,7 +38,7 @@ class RoomTest {
         });
     }
 
-    /** A value of each kind, of 600 KB or more. Together they take more than half of the heap. */
+    /** Creates a value of each type, of 600 KB or more. Together the values take more than half of the heap. */
     private void fill() {
         for (int i = 0; i < ELEMENTS; i++) {
             String element = i + "x".repeat(LONG);
@@ -240,7 +240,10 @@ class RoomTest {
         assertEquals(List.of(0, 60), proposalsAgainst(HEAP / 2));
     }
 
-    /** The seconds at which a client's write makes a node propose its size, while the log keeps another. */
+    /**
+     * Returns the seconds at which a client's write makes a node propose its heap size while the replicated size
+     * differs.
+     */
     private List<Integer> proposalsAgainst(int logged) {
         node.send("config-set", Settings.HEAP_SIZE, logged);
         int[] now = {0};

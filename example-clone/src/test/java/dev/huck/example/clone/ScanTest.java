@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Scans find every key that is there all the time, whatever happens meanwhile. */
+/** Tests that a scan returns every key that exists throughout the scan, despite concurrent changes. */
 class ScanTest {
     private final DirectNode node = new DirectNode(new CloneMachine());
 
@@ -57,7 +57,7 @@ class ScanTest {
         assertEquals(all, found);
     }
 
-    /** The next key is gone, and this node does not remember where it was. */
+    /** The cursor's key has been deleted, and this node has not cached the cursor. */
     @Test
     void beginsAgainRatherThanLosingKeys() throws Exception {
         Set<String> all = filled(100);
@@ -82,7 +82,7 @@ class ScanTest {
         assertEquals(Set.of("key:list"), found);
     }
 
-    /** Without its key, a cursor that had to be searched for would lead to the beginning. */
+    /** The cursor's key is deleted, so the scan would restart if the cursor were not cached. */
     @Test
     void aScriptRemembersItsOwnCursors() {
         Object next = filled(100).toArray()[60];

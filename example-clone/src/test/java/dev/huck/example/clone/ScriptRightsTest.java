@@ -17,18 +17,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A script may do what its caller may. The caller is connected to a node that does not lead. */
+/** Tests that a script has exactly the permissions of its caller, who is connected to a follower. */
 class ScriptRightsTest {
     private static final String CANT = "ERR The user executing the script can't ";
     private static final Failure NO_COMMAND = new Failure(CANT + "run this command or subcommand");
     private static final Failure NO_KEY =
             new Failure(CANT + "access at least one of the keys mentioned in the command arguments");
-    /** Runs its arguments as a command. */
+    /** A script that runs its arguments as a command. */
     private static final String RUN = "return redis.pcall(unpack(ARGV))";
 
     @RegisterExtension
     static final TestCluster CLUSTER = TestCluster.of(3, CloneMachine::new)
-            // A follower whose disk takes a second answers with the leader's reply, before it has applied the command.
+            // The log is in memory because a follower with a slow disk would pass on the leader's reply before it has
+            // applied the command.
             .options(options -> options.forward(true).backend("memory"));
 
     private Wire owner;
@@ -131,7 +132,10 @@ class ScriptRightsTest {
         assertEquals(NO_COMMAND, owner.call("SCRIPT-AS", "gone", "EVAL", RUN, 0, "SET", "app:1", 1));
     }
 
-    /** Scripts know the node's own commands only by a list of names, which must keep up with their flags. */
+    /**
+     * Scripts recognize the node's built-in commands by a list of names, which must stay consistent with the commands'
+     * flags.
+     */
     @Test
     void scriptIsRefusedEveryCommandWithTheFlagNoscript() throws IOException {
         List<Object> refused = new ArrayList<>();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the same scripts here and in a real Redis. */
+/** Runs the same scripts on the clone and on a real Redis, and compares the replies. */
 @Tag("ci")
 class ScriptsAgreementIT {
     @TempDir
@@ -38,7 +38,7 @@ class ScriptsAgreementIT {
                 .toList());
     }
 
-    /** The words of a command, and perhaps a library on the lines below. */
+    /** Each part of the file has a command on its first line, optionally followed by the source of a library. */
     @Test
     void functionsReplyWhatTheyReplyInRedis() throws Exception {
         List<Command> commands = new ArrayList<>();
@@ -64,7 +64,7 @@ class ScriptsAgreementIT {
         assertEquals("", String.join("\n", different).replaceAll("[^ -~\n]", "?"));
     }
 
-    /** Between lines of two dashes. */
+    /** Splits a resource file into parts at lines that consist of two dashes. */
     private static List<String> parts(String file) throws Exception {
         try (InputStream in = ScriptsAgreementIT.class.getResourceAsStream(file)) {
             return List.of(new String(in.readAllBytes(), StandardCharsets.UTF_8)

@@ -13,13 +13,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Scripts as entries of the log. What they reply is compared with Redis in {@link ScriptsAgreementIT}. */
+/** Tests scripts as log entries. {@link ScriptsAgreementIT} compares their replies with those of Redis. */
 class ScriptsTest {
     private static final Result OK = new Result.Simple("OK");
     private static final Result NIL = new Result.Nil();
     private static final Result NO_SCRIPT = new Result.Error("NOSCRIPT No matching script. Please use EVAL.");
 
-    /** Takes a lock that its holder may take again; replies nil, or for how long others have it. */
+    /**
+     * A script that acquires a reentrant lock. It replies nil on success, or else the remaining TTL of the other
+     * holder's lock.
+     */
     private static final String LOCK =
             """
             local key, me = KEYS[1], ARGV[2]
@@ -33,7 +36,7 @@ class ScriptsTest {
             return redis.call('PTTL', key .. ':holder')
             """;
 
-    /** Releases it, and tells those who wait. */
+    /** A script that releases the lock and notifies waiting clients. */
     private static final String UNLOCK =
             """
             local key = KEYS[1]
@@ -48,7 +51,7 @@ class ScriptsTest {
             return 1
             """;
 
-    /** Moves a job that was packed by its client into a queue, with a number of its own. */
+    /** A script that unpacks a MessagePack job, gives the job an ID and adds it to a queue. */
     private static final String ADD_JOB =
             """
             local options, id = cmsgpack.unpack(ARGV[1]), redis.call('INCR', KEYS[2])
@@ -188,7 +191,9 @@ class ScriptsTest {
         assertEquals(OK, node.send("FUNCTION", "FLUSH"));
     }
 
-    /** Nodes compare results, so one that knows scripts must not answer differently. */
+    /**
+     * Nodes compare results, so a node that supports scripts must give the same error as a node of the first release.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"EVAL return 0", "SCRIPT EXISTS a", "SCRIPT FLUSH", "FUNCTION FLUSH", "FCALL f 0"})
     void whatGetsToTheLogTooEarlyEndsThereAsInTheRelease(String line) {

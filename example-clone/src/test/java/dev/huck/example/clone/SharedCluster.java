@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
 
-/** Lets the tests of a class use the same three nodes, in any order. */
+/** Lets the tests of one class share a three-node cluster and run in any order. */
 final class SharedCluster {
     private SharedCluster() {}
 
-    /** Starts the nodes that do not run, waits until all have caught up, deletes all keys, and returns the leader. */
+    /** Starts all stopped nodes, deletes all keys, waits until every node has caught up, and returns the leader. */
     static NodeProcess reset(ClusterProcesses cluster) throws Exception {
         if (cluster.nodes().isEmpty()) {
             cluster.grow(3);

@@ -21,13 +21,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Clients that wait for entries of streams, on real nodes. They are connected to one that does not lead. */
+/** Tests clients that block on streams, on real nodes. The clients are connected to a follower. */
 class StreamReadersTest {
     private static final String GONE = "UNBLOCKED the stream key no longer exists";
 
     @RegisterExtension
     static final TestCluster CLUSTER = TestCluster.of(3, CloneMachine::new)
-            // An election releases all that wait, and a busy machine may start one.
+            // Election timeouts are long because an election wakes all blocked clients, and a busy host could start
+            // one.
             .options(options ->
                     options.electionTimeoutMin(Duration.ofSeconds(2)).electionTimeoutMax(Duration.ofSeconds(4)));
 
@@ -85,7 +86,7 @@ class StreamReadersTest {
                 : result instanceof Result.Int ? "" + result.asLong() : result.asString();
     }
 
-    /** Sends a command that has to wait, and returns once it does. */
+    /** Sends a blocking command, and returns once the command has blocked. */
     private CompletableFuture<Result> waits(String line) throws Exception {
         long before = waiting();
         CompletableFuture<Result> reply = send(connect(), line);

@@ -10,7 +10,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a comparison with Redis can't show: time, snapshots, the log, and where the clone refuses more. */
+/**
+ * Tests the stream behaviour that a comparison with Redis can't cover: time, snapshots, the log, and commands that only
+ * the clone refuses.
+ */
 class StreamsTest {
     private final DirectNode node = new DirectNode(new CloneMachine());
 
@@ -91,7 +94,10 @@ class StreamsTest {
         assertEquals(1, parts.size());
     }
 
-    /** Rights are checked for the keys after the first such word. */
+    /**
+     * The ACL check covers only the keys after the first occurrence of a keyword such as {@code STREAMS} or
+     * {@code STORE}.
+     */
     @Test
     void aKeywordThatWouldHideAKeyFromTheCheckOfRightsIsRefused() {
         ask("XGROUP CREATE secret streams 0 MKSTREAM");

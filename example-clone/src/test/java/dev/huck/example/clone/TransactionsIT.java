@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Transactions and {@code WAIT} while nodes die or stand still. */
+/** Tests transactions and {@code WAIT} while nodes are killed or paused. */
 @Tag("ci")
 class TransactionsIT {
     @AutoClose
@@ -76,7 +76,7 @@ class TransactionsIT {
         assertEquals(both.get(0), both.get(1), "all of it or nothing");
     }
 
-    /** They are there once the leader has heard that all members know them. */
+    /** Waits until transactions are enabled, which happens once the leader knows that all members support them. */
     private static void awaitTransactions(NodeProcess node) throws Exception {
         ClusterProcesses.await("a newer command", () -> node.ask("RPUSH", "list", 1) instanceof Long ? node : null);
     }

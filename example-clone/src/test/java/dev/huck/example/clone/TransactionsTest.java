@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Redis's rules for transactions, and how they are in the log. */
+/** Tests that transactions follow the rules of Redis, and how they are written to the log. */
 class TransactionsTest {
     private static final Result OK = new Result.Simple("OK");
     private static final Result QUEUED = new Result.Simple("QUEUED");
@@ -145,7 +145,7 @@ class TransactionsTest {
         assertEquals(NIL, restored.apply(node.log().get(node.log().size() - 1)).result());
     }
 
-    /** Nobody is asked to send it, but anybody can. */
+    /** The internal transaction command is not meant for clients, but a client can still send it. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -164,7 +164,7 @@ class TransactionsTest {
         assertEquals(0, node.log().size());
     }
 
-    /** While there is no memory, the node refuses commands with this flag. */
+    /** While memory is full, the node refuses commands that have the flag {@code may_grow}. */
     @ParameterizedTest
     @CsvSource({
         "DEL a, false",
@@ -206,7 +206,7 @@ class TransactionsTest {
         assertEquals(0, node.log().size());
     }
 
-    /** Nodes compare results. */
+    /** The error must match that of the first release, because nodes compare their results. */
     @Test
     void whatGetsToTheLogTooEarlyEndsThereAsInTheRelease() {
         node.version(1);

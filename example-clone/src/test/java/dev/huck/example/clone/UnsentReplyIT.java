@@ -17,11 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node is killed while it still has most of the reply to a pop. */
+/** Kills a node while most of the reply to a pop is still unsent. */
 @Timeout(180)
 @Tag("ci")
 class UnsentReplyIT {
-    /** Far longer than the sockets' buffers. */
+    /** An element that is much larger than the socket buffers. */
     static final String JOB = "x".repeat(12 << 20);
 
     @TempDir
@@ -31,7 +31,7 @@ class UnsentReplyIT {
         return ClusterProcesses.steady(folder);
     }
 
-    /** The element is taken under the default setting. {@code RedeliveryTest} checks how long that keeps it. */
+    /** The element is popped under the default setting. {@code PopRedeliveryTest} checks the default timeout. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void elementComesBackByDefault(boolean atLeader) throws Exception {
@@ -42,7 +42,7 @@ class UnsentReplyIT {
             assertEquals(1L, other.insist("RPUSH", "jobs", JOB));
             try (Socket stuck = new Socket()) {
                 beginPop(stuck, killed);
-                redeliverAfter(other, 3_600_000); // However long the election takes.
+                redeliverAfter(other, 3_600_000); // The long timeout prevents redelivery during the election.
                 killed.kill();
             }
             cluster.awaitLeader(cluster.alive());
@@ -59,7 +59,7 @@ class UnsentReplyIT {
         }
     }
 
-    /** Connects, pops, and reads only the first byte of the reply. */
+    /** Connects, sends a pop, and reads only the first byte of the reply. */
     static void beginPop(Socket stuck, NodeProcess node) throws IOException {
         stuck.setReceiveBufferSize(4096);
         stuck.connect(new InetSocketAddress(node.host(), node.port()));

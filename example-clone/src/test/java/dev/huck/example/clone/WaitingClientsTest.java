@@ -24,13 +24,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Several clients that wait for elements of lists, on real nodes. */
+/** Tests several clients that block on lists, on real nodes. */
 class WaitingClientsTest {
     private static final Result NIL = new Result.Nil();
 
     @RegisterExtension
     static final TestCluster CLUSTER = TestCluster.of(3, CloneMachine::new)
-            // An election releases all that wait, and a busy machine may start one.
+            // Election timeouts are long because an election wakes all blocked clients, and a busy host could start
+            // one.
             .options(options ->
                     options.electionTimeoutMin(Duration.ofSeconds(2)).electionTimeoutMax(Duration.ofSeconds(4)));
 
@@ -69,7 +70,7 @@ class WaitingClientsTest {
         return answer(send(client, line));
     }
 
-    /** Sends a command that has to wait, and returns once it does. */
+    /** Sends a blocking command, and returns once the command has blocked. */
     private static CompletableFuture<Result> waits(Client client, String line) throws Exception {
         long before = waiting();
         CompletableFuture<Result> reply = send(client, line);
@@ -95,7 +96,7 @@ class WaitingClientsTest {
         assertEquals(Results.array(bulk("k"), bulk("x")), answer(list));
     }
 
-    /** The number of commands that wait. */
+    /** Returns the number of blocked commands in the cluster. */
     private static long waiting() {
         return figure(CLUSTER.send("INFO", "raft").asString(), "raft_waiting_commands:");
     }
@@ -163,7 +164,7 @@ class WaitingClientsTest {
         assertEquals(new Result.Int(1), ask(third, "LLEN jobs"));
     }
 
-    /** What is sent together is in one entry of the log, like the lists that appear while a command waits. */
+    /** Pipelined commands share one log entry, just like the pushes that wake a blocked command. */
     @Test
     void commandThatHasNotWaitedTakesFromTheListThatItNamesFirst() throws Exception {
         String port = CLUSTER.node(CLUSTER.leader()).address().split(":")[1];

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Clients that wait for jobs at all nodes, while some leave and leaders are killed, changed and paused. No job is lost or taken
- * twice, and clients are served in the order in which they came.
+ * Tests clients that block for jobs at all nodes while some disconnect and leaders are killed, transferred and paused.
+ * No job may be lost or delivered twice, and clients must be served in arrival order.
  */
 @Timeout(180)
 @Tag("ci")
@@ -48,9 +48,9 @@ class WaitingIT {
     Path folder;
 
     private final AtomicBoolean stopped = new AtomicBoolean();
-    /** What clients got, in any order. */
+    /** The jobs that clients have received, in any order. */
     private final Queue<Integer> taken = new ConcurrentLinkedQueue<>();
-    /** Commands that may have taken a job although their client does not know which. */
+    /** The number of pops with an unknown outcome, each of which may have removed a job. */
     private final AtomicInteger unknown = new AtomicInteger();
 
     private final Queue<Integer> pushed = new ConcurrentLinkedQueue<>();
@@ -68,7 +68,7 @@ class WaitingIT {
         }
     }
 
-    /** Returns the leader. */
+    /** Resets the shared cluster and returns its leader. */
     private static NodeProcess resetShared() throws Exception {
         NodeProcess leader = SharedCluster.reset(shared);
         for (NodeProcess node : shared.nodes()) {
@@ -94,7 +94,8 @@ class WaitingIT {
             awaitTaken(100);
             killed.start();
             cluster.awaitCaughtUp();
-            // A leader gives it up if nobody has taken over within an election timeout.
+            // The transfer is retried, because a leader aborts a transfer that does not complete within an election
+            // timeout.
             ClusterProcesses.await(
                     "a hand-over", () -> "OK".equals(cluster.awaitLeader().ask("RAFT", "TRANSFER")) ? cluster : null);
             awaitTaken(100);
@@ -117,7 +118,10 @@ class WaitingIT {
         }
     }
 
-    /** With these timeouts, the leader would keep the clients of a silent node waiting for longer than the test lasts. */
+    /**
+     * With these election timeouts, the leader would keep a silent node's clients blocked for longer than the test
+     * lasts.
+     */
     @Test
     void nothingIsTakenForTheClientsOfANodeThatHasDied() throws Exception {
         String[] options = {"--forward", "--election-timeout-min", "100s", "--election-timeout-max", "200s"};
@@ -136,7 +140,7 @@ class WaitingIT {
         }
     }
 
-    /** The leader hears of the push before it hears that the client has left. */
+    /** The leader receives the push before it learns that the client has disconnected. */
     @Test
     void whatIsPushedJustAfterAFollowersClientHasLeftIsNotLost() throws Exception {
         NodeProcess leader = resetShared();
@@ -179,7 +183,7 @@ class WaitingIT {
         assertServedInOrder(line, leader);
     }
 
-    /** The leader's own client never comes back, and another one arrives during the election. */
+    /** The killed leader's own client never reconnects, and another client blocks during the election. */
     @Test
     void clientsKeepTheirOrderWhenTheLeaderIsKilled() throws Exception {
         NodeProcess leader = resetShared();
@@ -209,7 +213,7 @@ class WaitingIT {
         return wire;
     }
 
-    /** Pushes at once, so the jobs may be there before the clients are back. */
+    /** Pushes the jobs immediately, so they may arrive before the clients have blocked again under the new leader. */
     private static void assertServedInOrder(List<Wire> line, NodeProcess node) throws Exception {
         List<String> jobs =
                 IntStream.range(0, line.size()).mapToObj(Integer::toString).toList();
@@ -253,13 +257,13 @@ class WaitingIT {
                     for (; !stopped.get(); job++) {
                         Object reply = wire.call("RPUSH", "jobs", job);
                         if (!(reply instanceof Long)) {
-                            break; // Not pushed again: it may be there.
+                            break; // The job is not pushed again, because the failed push may have taken effect.
                         }
                         pushed.add(job);
                         Thread.sleep(2);
                     }
                 } catch (IOException killed) {
-                    // The next node.
+                    // Continue with the next node.
                 }
                 job++;
             }
@@ -267,7 +271,7 @@ class WaitingIT {
         return null;
     }
 
-    /** Waits for one job after the other. Every twentieth time, the client leaves while it waits. */
+    /** Pops one job after another. After every twenty pops, the client disconnects while it is blocked. */
     private Void work(ClusterProcesses cluster, int client) throws Exception {
         for (int round = client; !stopped.get(); round++) {
             List<NodeProcess> alive = cluster.alive();

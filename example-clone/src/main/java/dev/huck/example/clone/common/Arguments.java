@@ -4,11 +4,11 @@ import dev.huck.example.clone.data.Database;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 
-/** Numbers that commands of many types take, with Redis's errors. */
+/** Parses numeric arguments that many commands take, with the same error replies as Redis. */
 public final class Arguments {
     private Arguments() {}
 
-    /** A count that may be 0. */
+    /** Parses a count argument, which may be 0 but not negative. */
     public static long positive(Command command, int argument) {
         long count;
         try {
@@ -22,7 +22,7 @@ public final class Arguments {
         return count;
     }
 
-    /** An argument that names a database. */
+    /** Parses an argument that is a database number. */
     public static int database(Command command, int at) {
         long number = command.integer(at);
         if (number != (int) number) {

@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.function.UnaryOperator;
 
 /**
- * Commands that every node answers itself, as parts of a transaction. There they belong to the log, so they have its time, and their
- * replies are the same on every node.
+ * The built-in commands ({@code PING}, {@code TIME}, {@code PUBLISH} and others) for use inside a transaction or
+ * script. There they are part of a log entry, so they use its timestamp and reply the same on every node.
  */
 public final class CommonCommands {
     private CommonCommands() {}
@@ -51,14 +51,17 @@ public final class CommonCommands {
         }
     }
 
-    /** Most settings are those of one node, and a transaction runs on all. Its other commands do what they should, as in Redis. */
+    /**
+     * Refuses {@code CONFIG}, because most settings belong to one node and a transaction runs on all nodes. The other
+     * commands of the transaction still run, as in Redis.
+     */
     private static void config(Command command, Reply reply) {
         String why = "a transaction has no access to a node's settings: send it before MULTI or after EXEC";
         reply.error("ERR CONFIG " + command.string(0).toUpperCase(Locale.ROOT)
                 + " failed (possibly related to argument '" + command.string(1) + "') - " + why);
     }
 
-    /** Until the transaction or script ends. */
+    /** Selects a database until the transaction or script ends. */
     private static void select(Database database, Command command, Reply reply) {
         database.select(Arguments.database(command, 0));
         reply.ok();

@@ -3,11 +3,13 @@ package dev.huck.example.clone.common;
 import dev.huck.raft.api.internal.Glob;
 import java.util.Arrays;
 
-/** The keys that a client is interested in. They are sorted, so those with the pattern's literal beginning lie together. */
+/**
+ * A glob pattern for keys. Keys are sorted, so all keys that start with the literal prefix of the pattern are adjacent.
+ */
 public final class KeyPattern {
     private final Glob glob;
     private final byte[] prefix;
-    /** Unlike other patterns, a single star includes the empty key. */
+    /** Whether the pattern is a single star, which, unlike other patterns, also matches the empty key. */
     private final boolean isEverything;
 
     public KeyPattern(byte[] pattern) {
@@ -16,12 +18,15 @@ public final class KeyPattern {
         isEverything = Arrays.equals(pattern, new byte[] {'*'});
     }
 
-    /** No earlier key matches. */
+    /** Returns the literal prefix of the pattern. No key that sorts before the prefix matches. */
     public byte[] first() {
         return prefix;
     }
 
-    /** Whether neither this key, which is not before {@link #first}, nor a later one matches. */
+    /**
+     * Whether a scan can stop because neither this key nor a later key can match. The key must not sort before
+     * {@link #first}.
+     */
     public boolean isBehind(byte[] key) {
         return key.length < prefix.length || !Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }

@@ -19,13 +19,19 @@ public final class LongDouble {
 
     private static final LongDouble INFINITE = new LongDouble(null);
     private static final int PRECISION = 64;
-    /** Finite numbers are below two to this power. */
+    /** Every finite number is less than two to the power of this exponent. */
     private static final int RANGE = 16_384;
-    /** The decimal digits before the point of the largest number, and the zeros after it of the smallest. */
+    /**
+     * The number of decimal digits before the point in the largest number, and of zeros after the point in the
+     * smallest.
+     */
     private static final int MOST_DIGITS = 4_933;
 
     private static final int MOST_ZEROS = 4_951;
-    /** Numbers with as many zeros after the point count as none: no sum that is written with 17 decimals shows them. */
+    /**
+     * A number with more zeros after the point is treated as zero, because it changes no sum that is printed with 17
+     * decimals.
+     */
     private static final int UNSEEN_ZEROS = 60;
 
     private static final int DECIMALS = 17;
@@ -36,7 +42,7 @@ public final class LongDouble {
     private static final Pattern HEXADECIMAL =
             Pattern.compile("([+-]?)0x([0-9a-f]*)(?:\\.([0-9a-f]*))?(?:p([+-]?\\d{1,6}))?");
 
-    /** Null for infinity, of either sign. */
+    /** The exact value, or null for positive or negative infinity. */
     private final @Nullable BigDecimal value;
 
     private LongDouble(@Nullable BigDecimal value) {
@@ -44,9 +50,9 @@ public final class LongDouble {
     }
 
     /**
-     * Reads a number as C does.
+     * Parses a number as C's {@code strtold} does.
      *
-     * @throws CommandException if the text is anything else
+     * @throws CommandException if the text is not a valid number
      */
     public static LongDouble parse(byte[] text) {
         String number = new String(text, StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT);
@@ -62,7 +68,7 @@ public final class LongDouble {
             return ZERO;
         }
         if (digits > MOST_DIGITS || digits < -MOST_ZEROS) {
-            throw notAFloat(); // It does not fit.
+            throw notAFloat(); // The number is out of range.
         }
         LongDouble rounded = digits < -UNSEEN_ZEROS ? ZERO : round(exact);
         if (rounded == INFINITE) {
@@ -72,10 +78,11 @@ public final class LongDouble {
     }
 
     /**
-     * Reads a {@code double} as C does.
+     * Parses a {@code double} as C's {@code strtod} does.
      *
-     * @param strict whether a number must fit: else a large one becomes infinite, and a small one 0
-     * @return not a number if the text is none
+     * @param strict whether to reject a number that is out of range; otherwise it overflows to infinity or underflows
+     *     to 0
+     * @return NaN if the text is not a valid number
      */
     public static double toDouble(String text, boolean strict) {
         String number = text.toLowerCase(Locale.ROOT);
@@ -96,7 +103,7 @@ public final class LongDouble {
             try {
                 return new BigDecimal(number);
             } catch (NumberFormatException e) {
-                return null; // Its exponent has too many digits.
+                return null; // The exponent has too many digits.
             }
         }
         Matcher parts = HEXADECIMAL.matcher(number);
@@ -118,7 +125,7 @@ public final class LongDouble {
                 : new BigDecimal(mantissa.shiftLeft(exponent));
     }
 
-    /** The sum; an error if it is infinite. */
+    /** Returns the sum, or throws a {@code CommandException} if the sum is infinite. */
     public LongDouble plus(LongDouble other) {
         LongDouble sum = value == null || other.value == null ? INFINITE : round(value.add(other.value));
         if (sum == INFINITE) {
@@ -131,8 +138,11 @@ public final class LongDouble {
         return value == null;
     }
 
-    /** A thousand times as much, rounded up to a whole number; negative if it is too large for one. */
-    long thousandfold() {
+    /**
+     * Converts this number from seconds to milliseconds, rounding up. The result is negative if it overflows a
+     * {@code long}.
+     */
+    public long thousandfold() {
         BigDecimal whole = value == null ? null : round(value.movePointRight(3)).value;
         if (whole == null || whole.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
             return -1;
@@ -142,7 +152,7 @@ public final class LongDouble {
                 .longValueExact();
     }
 
-    /** To the nearest number with 64 significant bits; to the even one if two are as near. */
+    /** Rounds to the nearest number with 64 significant bits, with ties to even. */
     private static LongDouble round(BigDecimal exact) {
         if (exact.signum() == 0) {
             return ZERO;
@@ -162,7 +172,7 @@ public final class LongDouble {
         return new LongDouble(exact.signum() < 0 ? rounded.negate() : rounded);
     }
 
-    /** Divides, and then by a power of two, and rounds once. */
+    /** Computes {@code numerator / denominator / 2^exponent} and rounds only once. */
     private static BigInteger quotient(BigInteger numerator, BigInteger denominator, int exponent) {
         BigDecimal over = new BigDecimal(numerator.shiftLeft(Math.max(0, -exponent)));
         BigDecimal under = new BigDecimal(denominator.shiftLeft(Math.max(0, exponent)));
@@ -173,7 +183,7 @@ public final class LongDouble {
         return new CommandException("ERR value is not a valid float");
     }
 
-    /** With up to 17 decimals, and no exponent. */
+    /** Formats the number with up to 17 decimals and without an exponent. */
     @Override
     public String toString() {
         return value == null

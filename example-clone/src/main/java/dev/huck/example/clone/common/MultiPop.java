@@ -4,20 +4,20 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 
 /**
- * What {@code LMPOP}, {@code ZMPOP} and those that wait want.
+ * The parsed arguments of {@code LMPOP}, {@code ZMPOP} and their blocking variants.
  *
- * @param keys where the keys are
- * @param fromStart from which end elements are taken
- * @param count how many at most
+ * @param keys the positions of the keys among the arguments
+ * @param fromStart whether elements are popped from the start of the collection
+ * @param count the maximum number of elements to pop
  */
 public record MultiPop(NumKeys keys, boolean fromStart, long count) {
 
     /**
-     * Reads the arguments.
+     * Parses the arguments of a multi-key pop.
      *
-     * @param at the one that is the number of keys
-     * @param start the word for the beginning
-     * @param end the word for the end
+     * @param at the index of the {@code numkeys} argument
+     * @param start the keyword for the start of the collection, such as {@code LEFT}
+     * @param end the keyword for the end of the collection, such as {@code RIGHT}
      */
     public static MultiPop of(Command command, int at, String start, String end) {
         NumKeys keys = NumKeys.ofPop(command, at);

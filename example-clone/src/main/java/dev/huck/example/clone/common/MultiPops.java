@@ -6,7 +6,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import java.util.function.Consumer;
 
-/** What {@code LMPOP} and {@code ZMPOP} have in common, with their forms that wait. */
+/** The logic that {@code LMPOP}, {@code ZMPOP} and their blocking variants share. */
 public final class MultiPops {
     private final Waiting waiting;
     private final Value.Kind kind;
@@ -14,18 +14,18 @@ public final class MultiPops {
     private final String end;
     private final Taker taker;
 
-    /** The part that depends on the type. */
+    /** The part of a multi-key pop that depends on the data type. */
     @FunctionalInterface
     public interface Taker {
-        /** Removes elements at a key that has some, and returns what replies them as one array. */
+        /** Pops elements from a non-empty key, and returns a function that writes them to the reply as one array. */
         Consumer<Reply> take(WriteContext context, byte[] key, MultiPop pop);
     }
 
     /**
-     * Creates the handlers for one type.
+     * Creates the handlers for one data type.
      *
-     * @param start the word for the beginning of a collection
-     * @param end the word for its end
+     * @param start the keyword for the start of a collection, such as {@code LEFT}
+     * @param end the keyword for the end of a collection, such as {@code RIGHT}
      */
     public MultiPops(Waiting waiting, Value.Kind kind, String start, String end, Taker taker) {
         this.waiting = waiting;
@@ -59,14 +59,14 @@ public final class MultiPops {
         }
     }
 
-    /** Returns false if there is nothing to take, and nothing was replied. */
+    /** Pops from the first usable key. Returns false, without replying, if all keys are empty. */
     private boolean take(WriteContext context, Command command, Reply reply, MultiPop pop) {
         NumKeys keys = pop.keys();
         byte[] key = waiting.available(context, command, keys.first(), keys.end(), kind);
         if (key == null) {
             return false;
         }
-        Consumer<Reply> taken = taker.take(context, key, pop); // It may be refused, so nothing is replied before.
+        Consumer<Reply> taken = taker.take(context, key, pop); // The pop may be refused, so the reply starts only after it.
         reply.array(2);
         reply.bulk(key);
         taken.accept(reply);

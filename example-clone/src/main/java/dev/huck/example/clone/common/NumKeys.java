@@ -4,24 +4,24 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 
 /**
- * Keys after their number, as in {@code SINTERCARD 2 a b}.
+ * The positions of keys that follow a {@code numkeys} argument, as in {@code SINTERCARD 2 a b}.
  *
- * @param first the argument that is the first key
- * @param end the argument after the last one
+ * @param first the index of the first key argument
+ * @param end the index after the last key argument
  */
 public record NumKeys(int first, int end) {
 
     /**
-     * Reads the number.
+     * Parses the {@code numkeys} argument.
      *
-     * @param at the argument that it is
+     * @param at the index of the {@code numkeys} argument
      */
     public static NumKeys of(Command command, int at) {
         return of(command, at, new CommandException("ERR Number of keys can't be greater than number of args"));
     }
 
-    /** The same for commands that call too few keys a syntax error. */
-    static NumKeys ofPop(Command command, int at) {
+    /** Parses {@code numkeys} for the pop commands, which report too few keys as a syntax error. */
+    public static NumKeys ofPop(Command command, int at) {
         return of(command, at, CommandException.syntax());
     }
 
@@ -33,7 +33,7 @@ public record NumKeys(int first, int end) {
         return new NumKeys(at + 1, (int) (at + 1 + count));
     }
 
-    static long atLeastOne(Command command, int at, String error) {
+    public static long atLeastOne(Command command, int at, String error) {
         long count;
         try {
             count = command.integer(at);
@@ -46,7 +46,7 @@ public record NumKeys(int first, int end) {
         return count;
     }
 
-    /** What follows {@code LIMIT} after the keys; 0 if there is nothing. */
+    /** Parses the {@code LIMIT} option after the keys. Returns 0 if the option is absent. */
     public long limit(Command command) {
         long limit = 0;
         for (int at = end; at < command.count(); at += 2) {

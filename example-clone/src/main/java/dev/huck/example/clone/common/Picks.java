@@ -12,17 +12,17 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 
-/** Which elements of a collection are picked at random: each with the same probability. */
+/** Picks random elements of a collection, each with the same probability. */
 public final class Picks {
-    /** More with repetitions would fill the memory of a node, whatever the collection is. */
+    /** A larger sample with repetitions would exhaust the memory of a node, however small the collection is. */
     private static final long MOST = 10_000_000;
 
     private Picks() {}
 
     /**
-     * Checks the arguments after the key: how many elements, and whether their values are wanted too.
+     * Validates the arguments after the key: the count, and the option that also requests the values.
      *
-     * @param word what asks for the values
+     * @param word the keyword that requests the values, such as {@code WITHVALUES}
      */
     public static void check(Command command, String word) {
         if (command.count() > 1) {
@@ -36,7 +36,7 @@ public final class Picks {
         }
     }
 
-    /** How many a client wants. A negative number allows repetitions. */
+    /** Parses the number of elements that the client requests. A negative number allows repetitions. */
     public static long count(Command command) {
         long count = command.integer(1);
         if (count == Long.MIN_VALUE) {
@@ -47,9 +47,9 @@ public final class Picks {
     }
 
     /**
-     * Replies a random field, or as many as the command says.
+     * Replies with one random field, or with as many as the count argument requests.
      *
-     * @param value writes the value of a field, if it is wanted
+     * @param value writes the value of a field, if the client requested values
      */
     public static void write(
             ReadContext context, Command command, Reply reply, Room room, Fields fields, Consumer<byte[]> value) {
@@ -80,7 +80,7 @@ public final class Picks {
         });
     }
 
-    /** Positions in a collection that is not empty. Without repetitions they are in order. */
+    /** Returns random positions in a non-empty collection. The positions are sorted unless repetitions are allowed. */
     public static LongStream of(RandomGenerator random, long size, long count, Room.Tally tally) {
         if (count < -MOST) {
             throw new CommandException("ERR value is out of range: at most " + MOST + " with repetitions");
@@ -93,7 +93,7 @@ public final class Picks {
             tally.add(0);
             long any = random.nextLong(last + 1);
             if (!picked.add(any)) {
-                picked.add(last); // Nobody could pick it before.
+                picked.add(last); // No earlier iteration could have picked this position.
             }
         }
         return picked.stream().mapToLong(Long::longValue);

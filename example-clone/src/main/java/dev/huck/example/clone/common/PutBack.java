@@ -16,14 +16,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command that puts back what a pop has taken for a client that did not get it. Unlike a push, it is accepted when memory is
- * full, and restores the time to live of a key that was deleted with its last element.
+ * An internal command that pushes back elements which were popped for a client that never received them. Unlike a
+ * normal push, it is accepted when memory is full, and it restores the TTL of a key that was deleted with its last
+ * element.
  */
 public final class PutBack {
     private static final int FIRST_WORD = 3;
-    /** A reply that was too long for a node would be too long as one command. */
+    /**
+     * Elements are split over several commands, because a reply that was too long to send would also be too long as one
+     * command.
+     */
     private static final int BYTES_A_COMMAND = 256 << 10;
-    /** So that many empty elements count too. */
+    /** Added to the length of each argument, so that many empty elements also count toward the limit. */
     private static final int BYTES_A_WORD = 16;
 
     private final Database database;
@@ -31,14 +35,14 @@ public final class PutBack {
     private final String name;
     private final Adder adder;
 
-    /** The part that depends on the type. */
+    /** The part of a push-back that depends on the data type. */
     @FunctionalInterface
     public interface Adder {
         /**
-         * Stores elements.
+         * Stores the elements at the key again.
          *
-         * @param old what is at the key; null if there is nothing
-         * @param words of some elements that {@link #prepare} got, the last that was taken first
+         * @param old the current value of the key; null if the key does not exist
+         * @param words the arguments for some of the elements passed to {@link #prepare}, in reverse order of popping
          */
         void add(WriteContext context, byte[] key, @Nullable Value old, List<byte[]> words);
     }
@@ -61,11 +65,11 @@ public final class PutBack {
     }
 
     /**
-     * Elements were taken.
+     * Registers popped elements, so that they are pushed back if the reply is not delivered.
      *
-     * @param from what was at the key before
-     * @param taken in that order
-     * @param words gives the arguments that stand for an element
+     * @param from the value of the key before the pop
+     * @param taken the popped elements, in the order of popping
+     * @param words converts an element to command arguments
      */
     public <E> void prepare(
             WriteContext context, byte[] key, Value from, List<E> taken, Function<E, List<byte[]>> words) {

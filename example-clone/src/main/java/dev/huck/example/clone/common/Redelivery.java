@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts back what was popped for a client whose node does not confirm that it has passed on the reply, if {@code redeliver-after} asks
- * for that. Until then the elements are a part of the data, so they outlive that node.
+ * Pushes popped elements back if the client's node does not confirm within {@code redeliver-after} that it has sent the
+ * reply. Until the confirmation the elements stay in the replicated state, so they survive a crash of that node.
  */
 public final class Redelivery {
     private static final Logger LOG = LoggerFactory.getLogger(Redelivery.class);
@@ -31,7 +31,7 @@ public final class Redelivery {
     private static final String UNDELIVERED = "pop-undelivered";
 
     private final Database database;
-    /** By the time of the pop, which no other command has. */
+    /** The unconfirmed pops, keyed by the timestamp of the pop command, which is unique. */
     private final TreeMap<Long, Pop> unconfirmed = new TreeMap<>();
 
     private CommandTable commands = CommandTable.builder().build();
@@ -65,12 +65,12 @@ public final class Redelivery {
                 spec -> spec.flags("internal").help("Puts back what a client did not get; not for clients.", "pop"));
     }
 
-    /** Sets the table that has the commands which put back. */
+    /** Sets the command table that contains the push-back commands. */
     public void consistOf(CommandTable all) {
         commands = all;
     }
 
-    /** The command that runs has taken what these commands put back. */
+    /** Registers a pop by the running command, together with the commands that would push its elements back. */
     void taken(WriteContext context, Supplier<List<Command>> putBacks) {
         long nanos = context.nanos();
         if (patience() > 0 && context.ifDelivered(Command.of(DELIVERED, nanos))) {
@@ -85,25 +85,25 @@ public final class Redelivery {
         return TimeUnit.MILLISECONDS.toNanos(database.settings().redeliverAfter());
     }
 
-    /** A database has been emptied, so nothing may come back into it. */
+    /** Discards the unconfirmed pops of a flushed database, so that no element is pushed back into it. */
     public void flushed(int number) {
         unconfirmed.values().removeIf(pop -> pop.database == number);
     }
 
-    /** How many pops are not confirmed yet. */
+    /** Returns the number of unconfirmed pops. */
     public int size() {
         return unconfirmed.size();
     }
 
-    /** When {@link #tick} has something to do, in nanoseconds. */
+    /** Returns the replicated time, in nanoseconds, at which {@link #tick} next has a pop to push back. */
     public long nextTick() {
         return unconfirmed.isEmpty() ? Long.MAX_VALUE : unconfirmed.firstKey() + patience();
     }
 
-    /** Puts back what is overdue: the newest first, which restores the order of a list. */
+    /** Pushes back all pops whose confirmation is overdue, newest first, which restores the order of a list. */
     public void tick(WriteContext context) throws IOException {
         if (patience() == 0) {
-            unconfirmed.clear(); // The setting has been turned off.
+            unconfirmed.clear(); // Redelivery has been turned off.
         }
         Deque<Pop> overdue = new ArrayDeque<>();
         while (nextTick() <= context.nanos()) {
@@ -120,8 +120,8 @@ public final class Redelivery {
                 commands.run(context, command, new Unheard());
             }
         } catch (CommandException e) {
-            // These commands run even when memory is full. So the key has a value of another type now,
-            // which would have replaced these elements too.
+            // Push-back commands run even when memory is full, so the error means that the key holds another type. The
+            // write of that value would have overwritten these elements too.
             LOG.warn(
                     "dropped an unconfirmed pop in database {}, as it can't be put back: {};"
                             + " use each key for one type only",
@@ -130,7 +130,7 @@ public final class Redelivery {
         }
     }
 
-    /** The pops that are not confirmed, at one moment. */
+    /** An immutable copy of the unconfirmed pops, for a snapshot. */
     public static final class Image {
         private final List<Pop> pops;
 
@@ -142,7 +142,7 @@ public final class Redelivery {
             return pops.isEmpty();
         }
 
-        /** The end of a snapshot, and only there if there are any. */
+        /** Writes the last section of a snapshot. Writes nothing if there are no unconfirmed pops. */
         public void write(DataOutput out) throws IOException {
             if (isEmpty()) {
                 return;

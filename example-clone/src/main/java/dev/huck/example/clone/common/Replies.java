@@ -3,7 +3,7 @@ package dev.huck.example.clone.common;
 import dev.huck.raft.api.Reply;
 import org.jspecify.annotations.Nullable;
 
-/** Replies that commands of many types have. */
+/** Helper methods for replies that many commands send. */
 public final class Replies {
     private Replies() {}
 

@@ -4,15 +4,15 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import org.jspecify.annotations.Nullable;
 
-/** How a client says when a key expires. The names are those of the options of {@code SET}. */
+/** The four ways in which a client can specify when a key expires, named like the options of {@code SET}. */
 public enum TimeOption {
-    /** In this many seconds. */
+    /** The key expires after the given number of seconds. */
     EX(1_000, true),
-    /** In this many milliseconds. */
+    /** The key expires after the given number of milliseconds. */
     PX(1, true),
-    /** At a time in seconds since the epoch. */
+    /** The key expires at the given Unix time in seconds. */
     EXAT(1_000, false),
-    /** At a time in milliseconds since the epoch. */
+    /** The key expires at the given Unix time in milliseconds. */
     PXAT(1, false);
 
     private static final TimeOption[] ALL = values();
@@ -25,7 +25,7 @@ public enum TimeOption {
         this.isRelative = isRelative;
     }
 
-    /** The option that an argument is; null for another word. */
+    /** Returns the expiry option that an argument names, or null if the argument is not an expiry option. */
     public static @Nullable TimeOption of(Command command, int argument) {
         for (TimeOption option : ALL) {
             if (command.is(argument, option.name())) {
@@ -36,12 +36,12 @@ public enum TimeOption {
     }
 
     /**
-     * The deadline that a client means; may lie in the past.
+     * Converts the client's argument to an absolute expiry time in milliseconds, which may be in the past.
      *
-     * @param amount as the client gives it
-     * @param now in milliseconds; 0 to check only what does not depend on it
-     * @param command for the error
-     * @throws CommandException if it can't be expressed in milliseconds
+     * @param amount the number that the client sent
+     * @param now the current time in milliseconds; 0 to validate the argument independently of the time
+     * @param command the command name, for the error message
+     * @throws CommandException if the expiry time in milliseconds overflows a {@code long}
      */
     public long deadline(long amount, long now, String command) {
         long base = isRelative ? now : 0;
@@ -51,7 +51,7 @@ public enum TimeOption {
         return amount * unit + base;
     }
 
-    /** The same for commands that set a value, where it must not be zero or less. */
+    /** Like {@link #deadline}, but rejects an amount of zero or less, as commands that set a value do. */
     public long deadlineAhead(long amount, long now, String command) {
         if (amount <= 0) {
             throw invalid(command);

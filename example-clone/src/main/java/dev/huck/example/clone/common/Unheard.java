@@ -3,11 +3,11 @@ package dev.huck.example.clone.common;
 import dev.huck.raft.api.Reply;
 import org.jspecify.annotations.Nullable;
 
-/** A reply of which only an error counts. */
+/** A reply that discards everything written to it, except for an error message. */
 public final class Unheard implements Reply {
     private @Nullable String error;
 
-    /** The error that was replied; null if there was none. */
+    /** Returns the error message that the command replied, or null if there was no error. */
     public @Nullable String error() {
         return error;
     }

@@ -9,7 +9,7 @@ import dev.huck.raft.api.WriteContext;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the collection that a command can take something from, and lets it wait for one. */
+/** Finds a key from which a blocking command can pop, or blocks the command until such a key exists. */
 public final class Waiting {
     private final Database database;
     private final Queues queues;
@@ -20,9 +20,9 @@ public final class Waiting {
     }
 
     /**
-     * How long a client wants to wait; zero means forever.
+     * Parses the timeout of a blocking command. Zero means that the command blocks forever.
      *
-     * @param at the argument that says it
+     * @param at the index of the timeout argument
      */
     public static Duration patience(Command command, int at) {
         long millis;
@@ -38,11 +38,11 @@ public final class Waiting {
     }
 
     /**
-     * The key that a command can use now.
+     * Returns the key from which a blocking command can pop immediately.
      *
-     * @param from the first argument that is a key
-     * @param to the argument after the last one
-     * @return null if there is none
+     * @param from the index of the first key argument
+     * @param to the index after the last key argument
+     * @return null if none of the keys holds a collection of this type
      */
     public byte @Nullable [] available(WriteContext context, Command command, int from, int to, Value.Kind kind) {
         byte[] found = null;
@@ -60,12 +60,16 @@ public final class Waiting {
             } else if (!context.hasWaited()) {
                 throw Value.wrongType();
             }
-            // Else something of another kind has appeared while it waited, which does not matter to it.
+            // Otherwise a value of another type appeared while the command was blocked, and the command ignores that
+            // key.
         }
         return found;
     }
 
-    /** Lets a command wait for one of these keys. Returns false if it may not, and has to reply now. */
+    /**
+     * Blocks a command until one of its keys is ready. Returns false if the command may not block and has to reply
+     * immediately.
+     */
     public boolean begins(WriteContext context, Command command, int from, int to, Value.Kind kind, Duration patience) {
         if (queues.inTransaction()) {
             return false;

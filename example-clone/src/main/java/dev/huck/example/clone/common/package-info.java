@@ -1,2 +1,2 @@
-/** What the commands of several types share: arguments, replies, random picks, waiting. */
+/** Helpers that the commands of several data types share: argument parsing, replies and random sampling. */
 package dev.huck.example.clone.common;

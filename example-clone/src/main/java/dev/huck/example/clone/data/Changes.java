@@ -5,23 +5,24 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * When keys were changed, for {@code WATCH}. Many keys share a place, so a transaction may fail because of another one's
- * change; but this takes half a megabyte whatever is watched. A time is that of a command, which no other command has.
+ * Records when keys were last changed, for {@code WATCH}. Keys are hashed into buckets, so a change of another key can
+ * abort a transaction, but the table takes only half a megabyte however many keys are watched. The recorded times are
+ * command timestamps, which are unique.
  */
 final class Changes {
     private static final int BITS = 16;
-    /** How many places there are. */
+    /** The number of hash buckets. */
     static final int PLACES = 1 << BITS;
 
     private static final long[] NONE = {};
 
     private long[] last = NONE;
-    /** The newest time. Read by any thread. */
+    /** The time of the most recent change. Any thread may read this field. */
     private final AtomicLong newest = new AtomicLong();
 
     private long count;
 
-    /** A key was changed. */
+    /** Records that the running command changed a key. */
     void note(WriteContext context, int database, byte[] key) {
         long now = context.nanos();
         places()[place(database, key)] = now;
@@ -29,18 +30,18 @@ final class Changes {
         count++;
     }
 
-    /** How many there were since this node has started, or has restored a snapshot. */
+    /** Returns the number of changes since this node started or restored a snapshot. */
     long count() {
         return count;
     }
 
-    /** A key has ceased to exist at a time that is over. */
+    /** Records that a key expired at a time in the past. */
     void noteEarlier(long nanos, int database, byte[] key) {
         int place = place(database, key);
         places()[place] = Math.max(last[place], nanos);
     }
 
-    /** Very many keys were changed. */
+    /** Marks all keys as changed, for a command that changes very many keys. */
     void noteAll(WriteContext context) {
         Arrays.fill(places(), context.nanos());
         newest.lazySet(context.nanos());
@@ -53,17 +54,17 @@ final class Changes {
         return last;
     }
 
-    /** Whether a key has changed after a time, or another one that shares its place. */
+    /** Whether the key, or another key in its hash bucket, has changed after the given time. */
     boolean isAfter(long nanos, int database, byte[] key) {
         return last.length > 0 && last[place(database, key)] > nanos;
     }
 
-    /** The time of the last change. Thread-safe. */
+    /** Returns the time of the most recent change. Thread-safe. */
     long newest() {
         return newest.get();
     }
 
-    /** The times by place, which later changes do not touch; none if nothing was ever noted. */
+    /** Returns a copy of the change time of each bucket. The array is empty if no change was ever recorded. */
     long[] capture() {
         return last.clone();
     }

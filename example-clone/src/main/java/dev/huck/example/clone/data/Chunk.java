@@ -8,14 +8,15 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Some neighbouring elements of a list, packed into one array: their number (8 bits), then each after its length. Immutable.
+ * Consecutive elements of a list, packed into one array: the element count (8 bits), then the length and bytes of each
+ * element. Immutable.
  */
 public final class Chunk {
-    /** Pushing copies a chunk, so it is small; but each one takes some 40 bytes beside its elements. */
+    /** A chunk is small because a push copies it, but not smaller because each chunk has about 40 bytes of overhead. */
     private static final int MOST_BYTES = 1_024;
 
     private static final int MOST_ELEMENTS = 128;
-    /** Stands for the length of a longer element, which follows in 32 bits. */
+    /** A length byte with this value means that the real length of the element follows in 32 bits. */
     private static final int LONG = 0xff;
 
     static final Chunk EMPTY = new Chunk(new byte[1]);
@@ -44,7 +45,7 @@ public final class Chunk {
         return size(bytes[0]);
     }
 
-    /** The number of elements in a chunk whose bytes begin with this one. */
+    /** Returns the number of elements in a chunk, given the first byte of the chunk. */
     static int size(byte first) {
         return first & 0xff;
     }
@@ -53,7 +54,7 @@ public final class Chunk {
         return size() == 0 || (size() < MOST_ELEMENTS && bytes.length + space(element) <= MOST_BYTES);
     }
 
-    /** Whether it should be split. A single element is never too long. */
+    /** Whether the chunk should be split. A chunk with a single element is never split. */
     boolean isTooLarge() {
         return size() > 1 && (size() > MOST_ELEMENTS || bytes.length > MOST_BYTES);
     }
@@ -84,7 +85,7 @@ public final class Chunk {
         out.put(element);
     }
 
-    /** The elements from one index (inclusive) to another (exclusive). */
+    /** Returns the elements from index {@code from} (inclusive) to index {@code to} (exclusive). */
     List<byte[]> elements(int from, int to) {
         List<byte[]> elements = new ArrayList<>(to - from);
         ByteBuffer in = ByteBuffer.wrap(bytes).position(start(from));
@@ -96,7 +97,7 @@ public final class Chunk {
         return elements;
     }
 
-    /** A chunk of these elements alone. */
+    /** Returns a new chunk with only the elements in the given index range. */
     Chunk part(int from, int to) {
         int start = start(from);
         byte[] part = Arrays.copyOfRange(bytes, start - 1, start(to));
@@ -104,7 +105,7 @@ public final class Chunk {
         return new Chunk(part);
     }
 
-    /** Where an element begins, or the last one ends. */
+    /** Returns the byte offset at which an element starts, or the end offset if the index equals the element count. */
     private int start(int index) {
         ByteBuffer in = ByteBuffer.wrap(bytes).position(1);
         for (int i = 0; i < index; i++) {
@@ -115,11 +116,11 @@ public final class Chunk {
     }
 
     /**
-     * Finds elements in the chunks of a list, which come in order.
+     * Returns a tree visitor that extracts a range of elements from the chunks of a list, which it must visit in order.
      *
-     * @param skipped how many elements to leave out first
-     * @param count how many to pass on then
-     * @param taker takes them
+     * @param skipped the number of leading elements to skip
+     * @param count the number of elements to extract
+     * @param taker receives the extracted elements
      */
     public static KeyTree.Visitor taking(long skipped, long count, Consumer<byte[]> taker) {
         long[] skip = {skipped};

@@ -5,7 +5,10 @@ import java.util.Arrays;
 import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
-/** What one database holds. It keeps deadlines, elements and notes of use in step with the keys, and knows nothing of time. */
+/**
+ * The data of one numbered database. This class keeps the expiry index, the collection elements and the access
+ * statistics consistent with the keys, but does not check whether a key has expired.
+ */
 public final class Contents {
     private static final int HASH_BITS = 16;
 
@@ -13,14 +16,17 @@ public final class Contents {
     public final Deadlines deadlines = new Deadlines();
     final Elements elements;
     public final Uses uses = new Uses();
-    /** The hashes of the keys that have had a stream. To look each key up would slow down every {@code SET}. */
+    /**
+     * A filter with the hashes of all keys that have held a stream. Without the filter, every {@code SET} would need an
+     * extra lookup.
+     */
     private final BitSet streams = new BitSet();
 
     Contents(Room room) {
         elements = new Elements(room);
     }
 
-    /** What is at a key, even if its time is over; null for nothing. */
+    /** Returns the value of a key, even if the key has expired, or null if there is no value. */
     @Nullable
     Value get(byte[] key) {
         byte[] stored = keys.get(key);
@@ -30,19 +36,19 @@ public final class Contents {
         return keys.isMarked() ? Value.decode(stored) : Value.plain(stored);
     }
 
-    /** The deadline of a key; none if it has none, or is not there. */
+    /** Returns the expiry time of a key, or {@link Deadlines#NONE} if the key has no TTL or does not exist. */
     long deadline(byte[] key) {
         byte[] stored = keys.get(key);
         return stored != null && keys.isMarked() ? Value.deadline(stored) : Deadlines.NONE;
     }
 
-    /** Whether a key has a stream, even if its time is over. */
+    /** Whether a key holds a stream, even if the key has expired. */
     boolean hasStream(byte[] key) {
         Value value = !streams.isEmpty() && streams.get((int) KeyHash.of(key, HASH_BITS)) ? get(key) : null;
         return value != null && value.kind() == Value.Kind.STREAM;
     }
 
-    /** Sets a value, whatever was there. */
+    /** Sets the value of a key, replacing any previous value. */
     void put(byte[] key, Value value) {
         if (value.isPlain()) {
             keys.put(key, value.content());
@@ -61,14 +67,14 @@ public final class Contents {
         keys.putMarked(key, value.encode());
     }
 
-    /** Changes the content of a collection, whose deadline stays the same. */
+    /** Changes the content of a collection and keeps its expiry time. */
     void update(byte[] key, Value old, byte[] content) {
-        if (!Arrays.equals(old.content(), content)) { // Else what has changed is elsewhere.
+        if (!Arrays.equals(old.content(), content)) { // If the content is equal, only entries in the collection store have changed.
             keys.putMarked(key, old.withContent(content).encode());
         }
     }
 
-    /** Removes a key with all that belongs to it. */
+    /** Removes a key together with its expiry time, elements and access statistics. */
     void discard(byte[] key) {
         byte[] old = keys.remove(key);
         if (old != null && keys.isMarked()) {
@@ -77,20 +83,20 @@ public final class Contents {
         uses.forget(key);
     }
 
-    /** Removes a key whose elements another one is about to get. */
+    /** Removes a key but keeps its collection elements, which another key is about to take over. */
     void detach(byte[] key, Value value) {
         deadlines.move(key, value.deadline(), Deadlines.NONE);
         keys.remove(key);
         uses.forget(key);
     }
 
-    /** A marked value is not in the tree any more. */
+    /** Removes the expiry time and the elements of a marked value that has left the tree. */
     private void release(byte[] key, byte[] stored) {
         deadlines.move(key, Value.deadline(stored), Deadlines.NONE);
         dropElements(Value.decode(stored), null);
     }
 
-    /** Removes the elements of a collection, unless the new value has them. */
+    /** Removes the elements of the old value's collection, unless the new value uses the same collection. */
     private void dropElements(Value old, @Nullable Value next) {
         long collection = old.collection();
         if (collection != Value.NO_COLLECTION && (next == null || next.collection() != collection)) {
@@ -106,19 +112,19 @@ public final class Contents {
         streams.clear();
     }
 
-    /** How many keys have a deadline. */
+    /** Returns the number of keys that have a TTL. */
     public long expiring() {
-        keys.settle(); // A write that waits there may take a deadline away.
+        keys.settle(); // A buffered write to the key tree may remove a TTL.
         return deadlines.size();
     }
 
-    /** Roughly the memory that it takes, in bytes; the same on every node. */
+    /** Estimates the memory usage of this database in bytes. The result is the same on every node. */
     long weight() {
-        // The keys come first, as writes that wait there may release the rest.
+        // The key tree is measured first, because applying its buffered writes may free entries in the other trees.
         return keys.weight() + deadlines.weight() + elements.weight() + uses.weight();
     }
 
-    /** The contents at one moment. Must be released. */
+    /** A point-in-time view of one database. The caller must release the view. */
     public record Image(KeyTree.View keys, KeyTree.View elements, KeyTree.View uses) {
         void release() {
             keys.release();

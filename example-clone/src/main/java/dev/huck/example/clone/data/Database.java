@@ -14,21 +14,21 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys and values of the database that is selected, which is 0 between two commands. Commands reach them only through this class,
- * because it knows what time it is: a key whose time is over does not exist for them, although it is removed later, by {@link #tick}.
+ * Gives commands access to the keys and values of the selected database, which is database 0 between commands. All
+ * access goes through this class because it hides expired keys, which {@link #tick} removes only later.
  */
 public final class Database {
-    /** How many there are, as in Redis by default. */
+    /** The number of databases, equal to the default of Redis. */
     public static final int COUNT = 16;
     /**
-     * How many keys are removed together when their time is over. Clients' commands run in between, so this bounds how long
-     * they wait.
+     * The maximum number of expired keys that one tick removes from a database. Client commands run between ticks, so
+     * this limit bounds their delay.
      */
     public static final int TOGETHER = 500;
 
     private static final int RANDOM_TRIES = 10;
 
-    /** Null for those that were never selected. */
+    /** The databases by number. An element is null if that database was never selected. */
     private final @Nullable Contents[] all = new Contents[COUNT];
 
     private final Changes changes = new Changes();
@@ -36,7 +36,7 @@ public final class Database {
     private final Notifications notifications = new Notifications(this);
     private final Room room = new Room(() -> settings().heapSize(), this::weight);
     private final Upgrade upgrade;
-    /** Read by any thread. */
+    /** Any thread may read the settings. */
     private volatile Settings settings = Settings.DEFAULT;
 
     private int selected;
@@ -47,18 +47,18 @@ public final class Database {
         this.upgrade = upgrade;
     }
 
-    /** The number of the database that the other methods mean. */
+    /** Returns the number of the selected database, on which the other methods operate. */
     public int selected() {
         return selected;
     }
 
-    /** Selects a database. The caller selects the earlier one again when it is done. */
+    /** Selects a database. The caller must select the previous database again when it is done. */
     public void select(int number) {
         selected = number;
         here = open(number);
     }
 
-    /** What a database holds; null if it never held anything. */
+    /** Returns the contents of a database, or null if the database has never been used. */
     @Nullable
     public Contents contents(int number) {
         return all[number];
@@ -74,9 +74,9 @@ public final class Database {
     }
 
     /**
-     * The string at a key.
+     * Returns the string value of a key.
      *
-     * @return the bytes, which must not be changed; null if the key does not exist
+     * @return the bytes of the string, which the caller must not modify; null if the key does not exist
      */
     public byte @Nullable [] string(ReadContext context, byte[] key) {
         Value value = find(context, key);
@@ -84,7 +84,7 @@ public final class Database {
     }
 
     /**
-     * What is at a key.
+     * Returns the value of a key and records an access to the key.
      *
      * @return the value; null if the key does not exist
      */
@@ -97,7 +97,7 @@ public final class Database {
         return value;
     }
 
-    /** The same, but it does not count as a use of the key. */
+    /** Like {@link #find}, but does not record an access for LRU or LFU eviction. */
     @Nullable
     public Value peek(ReadContext context, byte[] key) {
         Value value = here.get(key);
@@ -115,14 +115,14 @@ public final class Database {
         return stored != null && !(here.keys.isMarked() && Deadlines.isOver(context, Value.deadline(stored)));
     }
 
-    /** Takes keys in order. */
+    /** A callback that receives keys in ascending order. */
     @FunctionalInterface
     public interface Visitor {
-        /** Returns whether to continue. */
+        /** Receives one key, and returns whether the iteration should continue. */
         boolean key(byte[] key, Value.Kind kind);
     }
 
-    /** Visits the keys that exist, from this one on. The visitor must not change anything. */
+    /** Visits all unexpired keys in order, starting at {@code from}. The visitor must not modify the database. */
     public void visit(ReadContext context, byte[] from, Visitor visitor) {
         here.keys.visit(from, (key, marked, bytes, offset, length) -> {
             if (!marked) {
@@ -133,7 +133,7 @@ public final class Database {
         });
     }
 
-    /** A random key; null if there is none. In a write it is the same on every node. */
+    /** Returns a random key, or null if the database is empty. In a write command every node picks the same key. */
     public byte @Nullable [] randomKey(ReadContext context) {
         RandomGenerator random = random(context);
         for (int tries = 0; tries < RANDOM_TRIES && here.keys.size() > 0; tries++) {
@@ -142,31 +142,33 @@ public final class Database {
                 return key;
             }
         }
-        List<byte[]> found = new ArrayList<>(); // Most must be about to be removed, so take the first that is not.
+        List<byte[]> found = new ArrayList<>(); // Most keys seem to have expired, so return the first key that has not.
         visit(context, new byte[0], (key, kind) -> !found.add(key));
         return found.isEmpty() ? null : found.get(0);
     }
 
-    /** For what is picked at random: in a write every node has to pick the same. */
+    /** Returns the random generator for a command. In a write command it yields the same numbers on every node. */
     public static RandomGenerator random(ReadContext context) {
         return context instanceof WriteContext write ? write.random() : ThreadLocalRandom.current();
     }
 
-    /** Sets a string without a deadline, whatever was there. */
+    /** Sets a key to a string without a TTL, replacing any previous value. */
     public void set(WriteContext context, byte[] key, byte[] string) {
         changed(context, key);
         ends(context, key);
         here.keys.put(key, string);
     }
 
-    /** Sets a value, whatever was there. If its time is over already, the key is gone. */
+    /**
+     * Sets the value of a key, replacing any previous value. If the new value has already expired, the key is deleted.
+     */
     public void set(WriteContext context, byte[] key, Value value) {
         changed(context, key);
         ends(context, key);
         if (Deadlines.isOver(context, value.deadline())) {
             here.discard(key);
             if (value.hasCollection()) {
-                here.elements.collection(value.collection()).clear(); // They may not have been the key's yet.
+                here.elements.collection(value.collection()).clear(); // The elements of the new value may not have belonged to the key yet.
             }
         } else {
             here.put(key, value);
@@ -176,7 +178,7 @@ public final class Database {
     /**
      * Removes a key.
      *
-     * @return false if it did not exist
+     * @return false if the key did not exist
      */
     public boolean remove(WriteContext context, byte[] key) {
         if (!exists(context, key)) {
@@ -188,7 +190,7 @@ public final class Database {
         return true;
     }
 
-    /** Removes a key to make room. */
+    /** Evicts a key to free memory. */
     public void evict(WriteContext context, byte[] key) {
         if (!expire(context, key)) {
             noteChange(context, selected, key);
@@ -198,7 +200,7 @@ public final class Database {
         }
     }
 
-    /** Moves a value to another key, whatever is there. */
+    /** Moves a value to another key, replacing any value of that key. */
     public void move(WriteContext context, byte[] from, byte[] to, Value value) {
         changed(context, from);
         ends(context, from);
@@ -207,9 +209,9 @@ public final class Database {
     }
 
     /**
-     * The same value with elements of its own, in the selected database.
+     * Copies a value, with its collection elements, into the selected database.
      *
-     * @param from the database that has the value
+     * @param from the number of the database that holds the value
      */
     public Value copy(int from, Value value) {
         return value.collection() == Value.NO_COLLECTION
@@ -217,25 +219,28 @@ public final class Database {
                 : value.withCollection(open(from).elements.copy(value.collection(), here.elements));
     }
 
-    /** Where the elements of collections are. */
+    /** Returns the store of collection elements of the selected database. */
     public Elements elements() {
         return here.elements;
     }
 
-    /** The fields at a key, if it is of this kind; none if the key does not exist. */
+    /** Returns the fields of a key, which must hold the given type, or an empty map if the key does not exist. */
     public Fields fields(ReadContext context, byte[] key, Value.Kind kind) {
         return fields(find(context, key), kind);
     }
 
-    /** The fields of a value, if it is of this kind; an empty map for null. {@link #store} takes it after a change. */
+    /**
+     * Returns the fields of a value, which must have the given type, or an empty map for null. After changing the map,
+     * pass it to {@link #store}.
+     */
     public Fields fields(@Nullable Value value, Value.Kind kind) {
         return value == null ? Fields.create(here.elements) : Fields.of(here.elements, value.content(kind));
     }
 
     /**
-     * Stores what a command has changed. Without a field, the key is gone.
+     * Stores a field map that a command has changed. If the map is empty, the key is deleted.
      *
-     * @param old what {@link #find} has returned; null if there was nothing
+     * @param old the value that {@link #find} returned; null if the key did not exist
      */
     public void store(WriteContext context, byte[] key, @Nullable Value old, Value.Kind kind, Fields fields) {
         if (fields.size() > 0) {
@@ -245,7 +250,7 @@ public final class Database {
         }
     }
 
-    /** Stores new fields, whatever was at the key. Without a field, it is gone. */
+    /** Replaces any value of a key with a new field map. If the map is empty, the key is deleted. */
     public void replace(WriteContext context, byte[] key, Value.Kind kind, Fields fields) {
         if (fields.size() > 0) {
             set(context, key, new Value(kind, Deadlines.NONE, fields.content()));
@@ -257,7 +262,7 @@ public final class Database {
     /**
      * Stores the content of a collection that a command has changed.
      *
-     * @param old what {@link #find} has returned; null if there was nothing
+     * @param old the value that {@link #find} returned; null if the key did not exist
      */
     public void store(WriteContext context, byte[] key, @Nullable Value old, Value.Kind kind, byte[] content) {
         if (old == null) {
@@ -269,9 +274,10 @@ public final class Database {
     }
 
     /**
-     * The list that a value is.
+     * Opens a stored value as a list.
      *
-     * @return an object for this command; {@link #store} takes its {@link ListValue#content}
+     * @return a list that is valid during this command; after a change, pass its {@link ListValue#content} to
+     *     {@link #store}
      */
     public ListValue list(Value value) {
         return new ListValue(here.elements, ListHead.of(value.content(Value.Kind.LIST)));
@@ -281,7 +287,7 @@ public final class Database {
         return ListValue.create(here.elements);
     }
 
-    /** Messages about changes of keys. */
+    /** Returns the publisher of keyspace notifications. */
     public Notifications notifications() {
         return notifications;
     }
@@ -291,13 +297,13 @@ public final class Database {
         used(context, key);
         if (notifications.areOn()) {
             if (Deadlines.isOver(context, here.deadline(key))) {
-                notifications.send(context, 'x', "expired", key); // It is replaced before tick removes it.
+                notifications.send(context, 'x', "expired", key); // The expired key is overwritten before a tick has removed it.
             }
             notifications.changes(context, key);
         }
     }
 
-    /** What is at a key is about to go. Consumers that wait for a stream there have to hear of it. */
+    /** Wakes the consumers that are blocked on a stream whose key is about to be deleted or overwritten. */
     private void ends(WriteContext context, byte[] key) {
         if (here.hasStream(key)) {
             Queues.signal(context, selected, Value.Kind.STREAM, key);
@@ -310,24 +316,24 @@ public final class Database {
         }
     }
 
-    /** Whether a key of a database was changed after a time, or has expired since; if in doubt, yes. */
+    /** Whether a key has changed or expired after the given time. False positives are possible. */
     public boolean isChangedAfter(long nanos, ReadContext context, int database, byte[] key) {
         long deadline = open(database).deadline(key);
         boolean isOver = Deadlines.isOver(context, deadline);
         return changes.isAfter(nanos, database, key) || (isOver && Deadlines.end(deadline) > nanos);
     }
 
-    /** The time of the last change. Thread-safe. */
+    /** Returns the time of the most recent change of any key. Thread-safe. */
     public long lastChange() {
         return changes.newest();
     }
 
-    /** How many changes there were since this node has its data. */
+    /** Returns the number of key changes since this node started or restored a snapshot. */
     public long countChanges() {
         return changes.count();
     }
 
-    /** How many keys have expired since then. */
+    /** Returns the number of expired keys that were removed since this node started or restored a snapshot. */
     public long countExpired() {
         return expired;
     }
@@ -355,7 +361,7 @@ public final class Database {
         select(selected);
     }
 
-    /** All these keys come to a database, or leave it. */
+    /** Records a change, for {@code WATCH}, of all keys that enter or leave a database in a flush or swap. */
     private void noteAll(WriteContext context, Contents contents, int database) {
         if (contents.keys.size() > Changes.PLACES && upgrade.isComplete(context)) {
             changes.noteAll(context);
@@ -372,7 +378,7 @@ public final class Database {
         });
     }
 
-    /** Removes some of the keys whose time is over. */
+    /** Removes a batch of expired keys from each database. */
     public void tick(WriteContext context) {
         for (int number = 0; number < COUNT; number++) {
             if (all[number] != null) {
@@ -384,7 +390,7 @@ public final class Database {
         select(0);
     }
 
-    /** Removes a key if its time is over, and returns whether it was. */
+    /** Removes a key if it has expired, and returns whether the key was removed. */
     private boolean expire(WriteContext context, byte[] key) {
         long deadline = here.deadline(key);
         if (!Deadlines.isOver(context, deadline)) {
@@ -398,11 +404,14 @@ public final class Database {
         return true;
     }
 
-    /** When {@link #tick} has something to do, in nanoseconds; the same on every node. */
+    /**
+     * Returns the time, in nanoseconds, at which the next key expires and {@link #tick} has work. The result is the
+     * same on every node.
+     */
     public long nextTick() {
         long next = Long.MAX_VALUE;
         for (Contents contents : all) {
-            // The first test keeps the writes of a database without deadlines waiting for each other.
+            // Checking the size first avoids flushing the buffered writes of a database that has no keys with a TTL.
             if (contents != null && contents.deadlines.size() > 0 && contents.expiring() > 0) {
                 next = Math.min(next, contents.deadlines.next());
             }
@@ -410,12 +419,12 @@ public final class Database {
         return next;
     }
 
-    /** The number of keys, with those whose time is over and that are not removed yet. */
+    /** Returns the number of keys, including expired keys that have not been removed yet. */
     public long size() {
         return here.keys.size();
     }
 
-    /** Roughly the memory that all databases take, in bytes; the same on every node. */
+    /** Estimates the memory usage of all databases in bytes. The result is the same on every node. */
     public long weight() {
         long sum = 0;
         for (Contents contents : all) {
@@ -424,7 +433,7 @@ public final class Database {
         return sum;
     }
 
-    /** What a value of the selected database adds to that. */
+    /** Estimates the memory usage, in bytes, of one value of the selected database. */
     public long weight(Value value) {
         long[] bytes = {(long) KeyTree.ENTRY + value.content().length};
         if (value.hasCollection()) {
@@ -440,7 +449,7 @@ public final class Database {
         return room;
     }
 
-    /** Thread-safe. */
+    /** Returns the replicated settings. Thread-safe. */
     public Settings settings() {
         return settings;
     }
@@ -457,16 +466,19 @@ public final class Database {
         return usage;
     }
 
-    /** When a key that exists was last used, and how often; null unless the policy asks for that. */
+    /**
+     * Returns the last access time and access frequency of an existing key, or null unless the eviction policy is LRU
+     * or LFU.
+     */
     public Uses.@Nullable Use use(byte[] key) {
         return settings.policy().isByUse ? usage.of(here.uses, key) : null;
     }
 
     /**
-     * All databases at one moment. Must be released.
+     * A point-in-time view of all databases. The caller must release the view.
      *
-     * @param databases 0, and the others that have keys, by number
-     * @param usedSince see {@link Usage#since}
+     * @param databases database 0 and all other non-empty databases, by number
+     * @param usedSince the time at which access tracking started; see {@link Usage#since}
      */
     public record Image(
             SortedMap<Integer, Contents.Image> databases, long[] changes, Settings settings, long usedSince) {
@@ -487,7 +499,7 @@ public final class Database {
         return new Image(databases, changes.capture(), settings, usage.since());
     }
 
-    /** Sets what a snapshot has besides the keys. */
+    /** Restores the state that a snapshot contains in addition to the keys. */
     void restore(long[] captured, Settings restored, long usedSince) {
         changes.restore(captured);
         settings = restored;

@@ -8,39 +8,42 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The keys that have a deadline, in the order of these. A deadline is the last millisecond in which a key exists, since the
- * epoch and in replicated time.
+ * An index of the keys that have a TTL, ordered by deadline. A deadline is the last millisecond in which a key exists,
+ * as a Unix time on the replicated clock.
  */
 public final class Deadlines {
-    /** Instead of a deadline: the key stays. */
+    /** The deadline value of a key that never expires. */
     public static final long NONE = -1;
 
     private static final long NANOS = 1_000_000;
     private static final byte[] NOTHING = {};
 
-    /** Each key after its deadline; these need no value. */
+    /** Each tree key is a deadline followed by a database key. The tree values are empty. */
     private final KeyTree order = new KeyTree();
-    /** The first deadline, if it is known. */
+    /** The earliest deadline, valid only while {@code isEarliestKnown} is true. */
     private long earliest = Long.MAX_VALUE;
 
     private boolean isKnown = true;
 
-    /** The present millisecond, as far as deadlines are concerned. */
+    /** Returns the current time in milliseconds, on the clock that expiry uses. */
     public static long now(ReadContext context) {
         return context.clock() / NANOS;
     }
 
-    /** When a key no longer exists, in nanoseconds. */
+    /** Returns the first nanosecond at which a key with this deadline has expired. */
     static long end(long deadline) {
         return deadline >= Long.MAX_VALUE / NANOS ? Long.MAX_VALUE : (deadline + 1) * NANOS;
     }
 
-    /** Whether a key with this deadline no longer exists. */
+    /** Whether a key with this deadline has expired. */
     static boolean isOver(ReadContext context, long deadline) {
         return deadline != NONE && context.isPast(end(deadline));
     }
 
-    /** Whether a key that is given this deadline goes at once: Redis does not keep it for the present millisecond. */
+    /**
+     * Whether a key that is given this deadline is deleted immediately. Redis does not keep a key whose new deadline is
+     * the current millisecond.
+     */
     public static boolean hasCome(ReadContext context, long deadline) {
         return deadline <= 0 || isOver(context, deadline - 1);
     }
@@ -53,13 +56,13 @@ public final class Deadlines {
         return order.weight();
     }
 
-    /** The key at a position in the order of the deadlines, counted from 0. */
+    /** Returns the key at a zero-based position in deadline order. */
     public byte[] nth(long rank) {
         byte[] entry = order.nth(rank);
         return Arrays.copyOfRange(entry, Long.BYTES, entry.length);
     }
 
-    /** A key gets another deadline, or its first, or none. */
+    /** Updates the index when the deadline of a key is set, changed or removed. */
     void move(byte[] key, long from, long to) {
         if (from == to) {
             return;
@@ -80,7 +83,7 @@ public final class Deadlines {
         isKnown = true;
     }
 
-    /** When the next key is due, in nanoseconds. */
+    /** Returns the time at which the next key expires, in nanoseconds. */
     public long next() {
         if (!isKnown) {
             earliest = Long.MAX_VALUE;
@@ -93,7 +96,7 @@ public final class Deadlines {
         return end(earliest);
     }
 
-    /** The keys whose time is over, but not more than this many. */
+    /** Returns expired keys in deadline order, up to the given number. */
     List<byte[]> due(ReadContext context, int most) {
         List<byte[]> due = new ArrayList<>();
         order.visit(NOTHING, (entry, marked, bytes, offset, length) -> {

@@ -18,28 +18,31 @@ import org.jspecify.annotations.Nullable;
  * The snapshot format: version (32 bits), number of entries (64 bits), then each key and value, in ascending order of the
  * keys. Strings are preceded by their length (32 bits). Numbers are big-endian. The engine adds a checksum.
  *
- * <p>Since version 2 a value may be {@link #MARKED} instead: its kind (8 bits), deadline (64 bits) and content. If its elements are
- * elsewhere, the content has 0 as their number, and is followed by how many they are (64 bits) and their keys and values.
+ * <p>Since version 2, {@link #MARKED} may replace the length of a value. The type (8 bits), deadline (64 bits) and
+ * content of the value then follow. If the value has elements in the collection store, its content has 0 as the
+ * collection number, and is followed by the number of elements (64 bits) and their keys and values.
  *
- * <p>That was database 0. In version 2 there follow: how many others have keys (8 bits), and for each its number (8 bits) and entries;
- * the {@link Uses} of each of them in turn, as entries; when keys were changed, as the number of places, then each place (32 bits)
- * and its time (64 bits); since when uses are noted (64 bits); the number of {@link Settings} (8 bits), and the name and value of
- * each, as {@link DataOutput#writeUTF} writes text.
+ * <p>The entries above belong to database 0. Version 2 continues with: the number of other non-empty databases (8
+ * bits), and for each its number (8 bits) and entries; the {@link Uses} of each database, as entries; the key change
+ * times for {@code WATCH}, as a bucket count followed by each bucket (32 bits) and its time (64 bits); the start time
+ * of access tracking (64 bits); the number of {@link Settings} (8 bits), and the name and value of each setting in the
+ * format of {@link DataOutput#writeUTF}.
  *
- * <p>Data in which nothing needs version 2 is written in version 1, which the first release reads.
+ * <p>A snapshot that needs no feature of version 2 is written in version 1, which the first release can read.
  */
 public final class Dump {
     private static final int PLAIN = 1;
-    /** The newest version. Version 1 and this one are read. */
+    /** The newest format version. Both version 1 and this version can be read. */
     static final int VERSION = 2;
-    /** Instead of a string's length. */
+    /** A marker in place of a string length, which announces a value with a type and a deadline. */
     private static final int MARKED = -1;
 
     private Dump() {}
 
-    /** Writes an image, concurrently with changes to the data. */
+    /** Writes captured databases as a snapshot. The live data may change concurrently. */
     public static void write(Database.Image image, DataOutput out) throws IOException {
-        // With the first build that knows more than version 1, every change is noted.
+        // As soon as the cluster uses command version 2, every key change is recorded, so an empty table means version
+        // 1 data.
         boolean isPlain =
                 image.changes().length == 0 && image.settings().equals(Settings.DEFAULT) && image.usedSince() == 0;
         out.writeInt(isPlain ? PLAIN : VERSION);
@@ -136,7 +139,7 @@ public final class Dump {
             byte[] key = readBytes(in, in.readInt());
             byte[] note = readBytes(in, in.readInt());
             if (note.length != Uses.NOTE) {
-                throw new IOException("a note of use of " + note.length + " bytes in the snapshot");
+                throw new IOException("an access record of " + note.length + " bytes in the snapshot");
             }
             uses.put(key, Uses.decode(note));
         }
@@ -185,7 +188,7 @@ public final class Dump {
         for (int left = in.readInt(); left > 0; left--) {
             int place = in.readInt();
             if (place < 0 || place >= changes.length) {
-                throw new IOException("a change at place " + place + " in the snapshot");
+                throw new IOException("a change time for bucket " + place + " in the snapshot");
             }
             changes[place] = in.readLong();
         }
@@ -201,7 +204,10 @@ public final class Dump {
         return bytes;
     }
 
-    /** Keeps an exception for the caller, because a visitor can't throw it. */
+    /**
+     * Writes tree entries to a snapshot. An {@code IOException} is saved for the caller, because a visitor can't throw
+     * it.
+     */
     private static final class Writer implements KeyTree.Visitor {
         private final KeyTree.View elements;
         private final DataOutput out;
@@ -246,7 +252,7 @@ public final class Dump {
                 writeBytes(value.content(), 0, value.content().length);
                 return;
             }
-            byte[] content = value.withCollection(Value.NO_COLLECTION).content(); // The number differs between nodes.
+            byte[] content = value.withCollection(Value.NO_COLLECTION).content(); // The collection number is omitted because it differs between nodes.
             writeBytes(content, 0, content.length);
             out.writeLong(Elements.size(elements, value.collection()));
             Elements.visit(elements, value.collection(), this::element);

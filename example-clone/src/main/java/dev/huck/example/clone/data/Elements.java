@@ -7,17 +7,18 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Where collections have what does not fit into their keys: in one tree, each entry at the collection's number and its own key. So
- * a collection of any size is captured for a snapshot as cheaply as a string, and dropped or copied without knowing what it is.
+ * Stores the elements of all collections that are too large to be packed into their key's value. The elements share one
+ * tree, in which each key is prefixed with the collection number. So a collection of any size is captured for a
+ * snapshot as cheaply as a string, and can be deleted or copied without knowing its type.
  *
- * <p>The numbers say nothing about the data: after a restart they may be others.
+ * <p>Collection numbers are local to a node and may change with a restart.
  */
 public final class Elements {
     private final KeyTree tree = new KeyTree();
     private final Room room;
     private long collections;
 
-    /** Elements that belong to no database. */
+    /** Creates a temporary store that belongs to no database and has no memory limit. */
     public Elements() {
         this(Room.UNLIMITED);
     }
@@ -26,35 +27,35 @@ public final class Elements {
         this.room = room;
     }
 
-    /** Counts elements that are taken out of here. */
+    /** Returns a counter that limits the memory of the elements that a command reads from this store. */
     public Room.Tally tally() {
         return room.tally();
     }
 
-    /** Returns the number of a new collection. */
+    /** Allocates and returns the number of a new collection. */
     public long create() {
         return ++collections;
     }
 
     /**
-     * A part of a collection, which sees no others.
+     * Returns a view of one part of a collection, isolated from all other parts.
      *
-     * @param part from 0 to 254; most collections need only one
+     * @param part the part number, from 0 to 254; most collections have only one part
      */
     public Region region(long collection, int part) {
         return new Region(tree, prefix(collection, part));
     }
 
-    /** All parts of a collection. Each key begins with the part. */
+    /** Returns a view of all parts of a collection. The first byte of each key is the part number. */
     public Region collection(long collection) {
         return new Region(tree, prefix(collection));
     }
 
     /**
-     * Copies a collection.
+     * Copies all entries of a collection to a new collection.
      *
-     * @param others where the copy will be; may be these
-     * @return its number there
+     * @param others the store that receives the copy; may be this store
+     * @return the collection number of the copy
      */
     long copy(long collection, Elements others) {
         long copy = others.create();
@@ -68,22 +69,22 @@ public final class Elements {
         return copy;
     }
 
-    /** All collections at one moment. */
+    /** Returns a point-in-time view of all collections. */
     public KeyTree.View capture() {
         return tree.capture();
     }
 
-    /** All collections as they are. */
+    /** Returns the live entries of all collections. */
     public SortedEntries entries() {
         return tree;
     }
 
-    /** Visits a collection, also as it was captured. */
+    /** Visits the entries of a collection in the live tree or in a captured view. */
     public static void visit(SortedEntries view, long collection, KeyTree.Visitor visitor) {
         Region.visit(view, prefix(collection), new byte[0], visitor);
     }
 
-    /** The number of entries of a collection, also as it was captured. */
+    /** Returns the number of entries of a collection in the live tree or in a captured view. */
     public static long size(SortedEntries view, long collection) {
         return Region.size(view, prefix(collection));
     }
@@ -96,7 +97,7 @@ public final class Elements {
         tree.clear();
     }
 
-    /** All but the first byte of the number, which is 0. */
+    /** Returns the lower seven bytes of the collection number. The highest byte is always 0. */
     private static byte[] prefix(long collection) {
         return Arrays.copyOfRange(
                 ByteBuffer.allocate(Long.BYTES).putLong(collection).array(), 1, Long.BYTES);

@@ -7,15 +7,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted map of byte strings that a command works on. A small one is {@linkplain PackedFields packed} into what its key
- * stores; a larger one is a collection among the {@link Elements}, and stays there when it shrinks. After a change the key has to
- * store {@link #content} again.
+ * A sorted map of byte strings that backs a hash, set or sorted set during a command. A small map is
+ * {@linkplain PackedFields packed} into the value of its key. A larger map is a collection in the {@link Elements}, and
+ * stays there when it shrinks. After a change, the caller must store {@link #content} at the key again.
  */
 public final class Fields {
     private final Elements elements;
-    /** Empty if it is not packed any more. */
+    /** The packed fields; empty once the map has moved to the collection store. */
     private PackedFields packed = PackedFields.EMPTY;
-    /** Its number among the elements, or {@link Value#NO_COLLECTION}. */
+    /** The number of the map in the collection store, or {@link Value#NO_COLLECTION} while the map is packed. */
     private long collection = Value.NO_COLLECTION;
 
     private @Nullable Region region;
@@ -28,7 +28,7 @@ public final class Fields {
         return new Fields(elements);
     }
 
-    /** The map that a key stores. */
+    /** Opens a field map from the content that is stored at a key. */
     public static Fields of(Elements elements, byte[] content) {
         Fields fields = new Fields(elements);
         if (content[0] == 0) {
@@ -40,14 +40,14 @@ public final class Fields {
         return fields;
     }
 
-    /** What the key stores from now on; only if there is a field. */
+    /** Returns the content to store at the key. The map must not be empty. */
     public byte[] content() {
         return region == null
                 ? packed.bytes()
                 : ByteBuffer.allocate(Long.BYTES).putLong(collection).array();
     }
 
-    /** Its number among the {@link Elements}; {@link Value#NO_COLLECTION} if it is packed. */
+    /** Returns the number of this map in the {@link Elements}, or {@link Value#NO_COLLECTION} if the map is packed. */
     public long collection() {
         return collection;
     }
@@ -60,7 +60,7 @@ public final class Fields {
         return region == null ? packed.get(field) : region.get(field);
     }
 
-    /** Sets the value of a field, and returns the old one, or null. */
+    /** Sets the value of a field and returns the previous value, or null if the field is new. */
     public byte @Nullable [] put(byte[] field, byte[] value) {
         byte[] old = get(field);
         if (region == null && packed.hasRoomFor(field, value)) {
@@ -86,7 +86,7 @@ public final class Fields {
         return target;
     }
 
-    /** Removes a field and returns its value, or null. */
+    /** Removes a field and returns its value, or null if the field did not exist. */
     public byte @Nullable [] remove(byte[] field) {
         if (region != null) {
             return region.remove(field);
@@ -96,17 +96,19 @@ public final class Fields {
         return old;
     }
 
-    /** The field at a position, counted from 0. */
+    /** Returns the field at a zero-based position in sorted order. */
     public byte[] nth(long rank) {
         return region == null ? packed.nth((int) rank) : region.nth(rank);
     }
 
-    /** The number of fields before this one, which need not exist. */
+    /** Returns the number of fields that sort before the given field, which need not exist. */
     long rank(byte[] field) {
         return region == null ? packed.rank(field) : region.rank(field);
     }
 
-    /** Visits the fields from one on, which need not exist, in order. The visitor must not change anything. */
+    /**
+     * Visits the fields in order, starting at {@code from}, which need not exist. The visitor must not modify the map.
+     */
     public void visit(byte[] from, KeyTree.Visitor visitor) {
         if (region == null) {
             packed.visit(from, visitor);

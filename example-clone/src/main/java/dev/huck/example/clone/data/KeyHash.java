@@ -4,13 +4,16 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** A hash of a key's bytes, the same on every node and in every version. Not secure against chosen keys. */
+/**
+ * A hash function for keys that gives the same result on every node and in every version. It does not resist deliberate
+ * collisions.
+ */
 public final class KeyHash {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private KeyHash() {}
 
-    /** The first bits of the hash, as a number from 0. */
+    /** Returns the highest {@code bits} bits of the key's hash, as a non-negative number. */
     public static long of(byte[] key, int bits) {
         long hash = key.length;
         int at = 0;

@@ -3,12 +3,12 @@ package dev.huck.example.clone.data;
 import java.nio.ByteBuffer;
 
 /**
- * What the key of a list holds: where its {@link Chunk}s are.
+ * The content stored at the key of a list: the location of its {@link Chunk}s and its length.
  *
- * @param id the list's number among the {@link Elements}
- * @param first the number of its first chunk
- * @param last the number of its last chunk; there may be gaps in between
- * @param size how many elements it has
+ * @param id the collection number of the list in the {@link Elements}
+ * @param first the number of the first chunk
+ * @param last the number of the last chunk; chunk numbers may have gaps
+ * @param size the number of elements in the list
  */
 public record ListHead(long id, long first, long last, long size) {
 

@@ -9,14 +9,14 @@ import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 
 /**
- * A list that a command works on. The key holds how long it is and between which numbers its {@link Chunk}s are; so it must
- * be stored again after a change.
+ * A list that is opened for one command. The key stores the length of the list and the range of its {@link Chunk}
+ * numbers, so the caller must store the content again after a change.
  */
 public final class ListValue {
     private final Elements store;
     private final Region chunks;
     private final long id;
-    /** No chunk is outside of these numbers. Removing elements may leave gaps in between. */
+    /** The lowest and highest chunk numbers. Removing elements may leave gaps between the two. */
     private long first;
 
     private long last;
@@ -40,7 +40,7 @@ public final class ListValue {
         return bytes == null ? Chunk.EMPTY : new Chunk(bytes);
     }
 
-    /** Sets a chunk; an empty one is removed. */
+    /** Stores a chunk, or removes the chunk if it is empty. */
     private void set(long number, Chunk chunk) {
         if (chunk.size() == 0) {
             chunks.remove(place(number));
@@ -49,12 +49,12 @@ public final class ListValue {
         }
     }
 
-    /** Chunks are in the order of their numbers, also of negative ones. */
+    /** Encodes a chunk number as a tree key, so that negative numbers sort before positive numbers. */
     private static byte[] place(long number) {
         return ByteBuffer.allocate(Long.BYTES).putLong(number ^ Long.MIN_VALUE).array();
     }
 
-    /** What the key holds from now on. */
+    /** Returns the content to store at the key of the list. */
     public byte[] content() {
         return new ListHead(id, first, last, size).content();
     }
@@ -75,11 +75,11 @@ public final class ListValue {
         size++;
     }
 
-    /** Passes elements on, in order. */
+    /** Passes the elements of a range to the visitor, in list order. */
     public void visit(Range range, Consumer<byte[]> visitor) {
         long number = first;
         long before = 0;
-        if (range.from() > size / 2) { // Nearer to the end, so look for the beginning from there.
+        if (range.from() > size / 2) { // The range starts in the second half of the list, so search for its first chunk from the end.
             number = last;
             before = size - chunk(number).size();
             while (before > range.from()) {
@@ -87,7 +87,7 @@ public final class ListValue {
                 before -= chunk(number).size();
             }
         }
-        long count = Math.min(range.count(), size - range.from()); // Another list follows it.
+        long count = Math.min(range.count(), size - range.from()); // The count is capped because the chunks of another list follow in the tree.
         chunks.visit(place(number), Chunk.taking(range.from() - before, count, visitor));
     }
 
@@ -98,12 +98,12 @@ public final class ListValue {
         return found;
     }
 
-    /** Replaces an element. */
+    /** Replaces the element at an index. */
     public void set(long index, byte[] element) {
         change(index, (elements, at) -> elements.set(at, element));
     }
 
-    /** Inserts an element before one that there is. */
+    /** Inserts an element before the existing element at an index. */
     public void insert(long index, byte[] element) {
         change(index, (elements, at) -> elements.add(at, element));
         size++;
@@ -124,7 +124,7 @@ public final class ListValue {
         store(number[0], elements);
     }
 
-    /** Replaces a chunk by as many as its elements need. Then all after it move. */
+    /** Stores elements as one chunk, or splits them into several chunks and renumbers all later chunks. */
     private void store(long number, List<byte[]> elements) {
         Chunk chunk = Chunk.of(elements);
         if (!chunk.isTooLarge()) {
@@ -140,7 +140,7 @@ public final class ListValue {
         store(number, elements.subList(0, half));
     }
 
-    /** Removes this many elements at one end. */
+    /** Removes the given number of elements from one end of the list. */
     public void cut(long count, boolean atLeft) {
         long left = Math.min(count, size);
         size -= left;
@@ -156,11 +156,11 @@ public final class ListValue {
     }
 
     /**
-     * Removes elements that are equal to another.
+     * Removes occurrences of an element from the list.
      *
-     * @param most how many; 0 for all
-     * @param fromLeft where to begin
-     * @return how many were removed
+     * @param most the maximum number of occurrences to remove; 0 for all
+     * @param fromLeft whether the search starts at the head of the list
+     * @return the number of removed elements
      */
     public long remove(byte[] element, long most, boolean fromLeft) {
         long before = size;
@@ -204,7 +204,7 @@ public final class ListValue {
         }
     }
 
-    /** Lets an end be where a chunk is. */
+    /** Moves the first or last chunk number inward until it refers to a non-empty chunk. */
     private void tidy(boolean atLeft) {
         while (first < last && chunk(end(atLeft)).size() == 0) {
             moveEnd(atLeft, end(atLeft) + (atLeft ? 1 : -1));

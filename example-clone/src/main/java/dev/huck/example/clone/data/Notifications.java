@@ -13,12 +13,12 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages to subscribers about changes of keys, in the order of the log. Which ones there are is a setting that all nodes share,
- * {@code notify-keyspace-events}. Commands know nothing of them: the database says which keys a command changes, and
- * {@code KeyEvents} how Redis calls that.
+ * Publishes keyspace notifications in log order. The replicated setting {@code notify-keyspace-events} selects the
+ * events. Commands do not send notifications themselves: the database reports which keys a command changes, and
+ * {@code KeyspaceEventNames} supplies the Redis event names.
  */
 public final class Notifications {
-    /** What Redis calls all classes, in the order in which it shows them. */
+    /** The event classes that the alias {@code A} stands for, in the order in which Redis shows them. */
     private static final String ALL = "g$lshzxetd";
 
     private static final String SHOWN = ALL + "nKEm";
@@ -26,30 +26,30 @@ public final class Notifications {
     private final Database database;
     private @Nullable Run current;
 
-    /** A write, and what it has changed so far. */
+    /** The running write command and the keys that it has changed so far. */
     private record Run(Command command, Map<Key, Changed> changed) {}
 
     private record Key(int database, ByteBuffer name) {}
 
-    /** A key, and what was there before. */
+    /** A changed key and its value before the command. */
     private record Changed(int database, byte[] key, @Nullable Value before) {}
 
-    /** Takes events. */
+    /** Receives keyspace events. */
     public interface Sink {
         /**
-         * An event.
+         * Receives one keyspace event.
          *
-         * @param kind the letter of its class in {@code notify-keyspace-events}
+         * @param kind the letter of the event class in {@code notify-keyspace-events}
          */
         void event(char kind, String name, byte[] key);
     }
 
-    /** Names the events of one write. */
+    /** Derives the keyspace events of one write command from the keys that the command changed. */
     public interface Events {
-        /** Adds what the write has done to a key. */
+        /** Reports the value of one key before and after the write. */
         void add(byte[] key, @Nullable Value before, @Nullable Value after);
 
-        /** All keys are added. */
+        /** Called after all changed keys have been reported. */
         void finish();
     }
 
@@ -57,7 +57,7 @@ public final class Notifications {
         this.database = database;
     }
 
-    /** As Redis shows these classes. */
+    /** Validates a value of {@code notify-keyspace-events} and normalizes it to the form that Redis shows. */
     static String classes(String letters) {
         String given = letters.replace("A", ALL);
         if (given.chars().anyMatch(letter -> SHOWN.indexOf(letter) < 0)) {
@@ -72,7 +72,7 @@ public final class Notifications {
         return !database.settings().events().isEmpty();
     }
 
-    /** A handler that also sends the messages for what it changes. */
+    /** Wraps a write handler so that notifications are published for the keys that the handler changes. */
     public WriteHandler around(WriteHandler handler, BiFunction<Command, Sink, Events> naming) {
         return (context, command, reply) -> {
             if (!areOn()) {
@@ -91,7 +91,7 @@ public final class Notifications {
         };
     }
 
-    /** A command is about to change a key. */
+    /** Remembers the value of a key that the running command is about to change. */
     void changes(WriteContext context, byte[] key) {
         Run run = current;
         if (run != null) {
@@ -118,7 +118,10 @@ public final class Notifications {
         database.select(selected);
     }
 
-    /** The only command that changes keys in two databases: first where the key goes. */
+    /**
+     * Sends the events of {@code MOVE}, the only command that changes keys in two databases. The target key comes first
+     * in the list.
+     */
     private void moved(WriteContext context, List<Changed> changed) {
         if (!changed.isEmpty()) {
             Changed to = changed.get(0);
@@ -131,7 +134,7 @@ public final class Notifications {
         }
     }
 
-    /** Sends the messages for one event, if they are wanted. */
+    /** Publishes the keyspace and keyevent messages for one event, if its class is enabled. */
     public void send(WriteContext context, char kind, String event, byte[] key) {
         String classes = database.settings().events();
         if (classes.indexOf(kind) < 0 && !(classes.startsWith("A") && ALL.indexOf(kind) >= 0)) {

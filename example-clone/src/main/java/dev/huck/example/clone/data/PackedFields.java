@@ -5,11 +5,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A few short fields and their values in one array: their number (8 bits), then each field and its value in the order of the
- * fields, both after their length (8 bits). Immutable.
+ * A small sorted map of short fields and values in one array: the field count (8 bits), then each field and its value,
+ * both preceded by their length (8 bits). Immutable.
  */
 public final class PackedFields {
-    /** As many as Redis packs, of this length. */
+    /** The limits on the number and length of packed fields are the defaults of Redis. */
     static final int MOST = 128;
 
     public static final int LONGEST = 64;
@@ -30,7 +30,7 @@ public final class PackedFields {
         return bytes[0] & 0xff;
     }
 
-    /** Whether {@link #with} takes a field and a value. */
+    /** Whether the field and value are within the limits, so that {@link #with} can add them. */
     boolean hasRoomFor(byte[] field, byte[] value) {
         return field.length <= LONGEST && value.length <= LONGEST && (size() < MOST || isAt(place(field), field));
     }
@@ -44,7 +44,7 @@ public final class PackedFields {
         return Arrays.copyOfRange(bytes, value + 1, value + 1 + bytes[value]);
     }
 
-    /** These fields with another one, or another value for it. */
+    /** Returns a copy in which the field is added or its value is replaced. */
     PackedFields with(byte[] field, byte[] value) {
         int at = place(field);
         boolean isNew = !isAt(at, field);
@@ -54,7 +54,7 @@ public final class PackedFields {
         return changed;
     }
 
-    /** These fields without one that there is. */
+    /** Returns a copy without the given field, which must exist. */
     PackedFields without(byte[] field) {
         int at = place(field);
         return replaced(at, next(at), 0, -1);
@@ -73,7 +73,7 @@ public final class PackedFields {
         System.arraycopy(string, 0, bytes, at + 1, string.length);
     }
 
-    /** The number of fields before this one, which need not exist. */
+    /** Returns the number of fields that sort before the given field, which need not exist. */
     int rank(byte[] field) {
         int rank = 0;
         int end = place(field);
@@ -99,7 +99,7 @@ public final class PackedFields {
         }
     }
 
-    /** Where a field is, or would be. */
+    /** Returns the byte offset at which a field is stored or would be inserted. */
     private int place(byte[] field) {
         int at = 1;
         while (at < bytes.length && compare(at, field) < 0) {

@@ -8,12 +8,12 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Which lists, sorted sets and entries of streams have just appeared, for commands that wait for one: as in Redis
- * they get the one that appeared first, not the one that they name first. All that a command could use after it has waited have
- * appeared in the same entry of the log.
+ * Tracks the keys that have just received a list, a sorted set or stream entries, and wakes the commands that are
+ * blocked on them. As in Redis, a woken command uses the key that became ready first, not the key that it names first.
+ * All keys that a woken command can use became ready in the same log entry.
  */
 public final class Queues {
-    /** Each key with the number of those before it. */
+    /** The keys that became ready in the current log entry, each with its position in that order. */
     private final Map<ByteBuffer, Integer> appeared = new HashMap<>();
 
     private final Database database;
@@ -24,7 +24,7 @@ public final class Queues {
         this.database = database;
     }
 
-    /** A key has got a value that it did not have, or a stream has news. */
+    /** Marks a key as ready because the key was created, or because its stream has changed. */
     public void appeared(WriteContext context, byte[] key, Value.Kind kind) {
         if (kind == Value.Kind.LIST || kind == Value.Kind.ZSET || kind == Value.Kind.STREAM) {
             look(context);
@@ -33,7 +33,10 @@ public final class Queues {
         }
     }
 
-    /** Lets commands that wait for a key run again. Of a stream each wants something else, so none holds up the next. */
+    /**
+     * Wakes the commands that are blocked on a key. All readers of a stream are woken, because each reader may wait for
+     * different entries.
+     */
     static void signal(WriteContext context, int database, Value.Kind kind, byte[] key) {
         if (kind == Value.Kind.STREAM) {
             context.signalAll(topic(database, kind, key));
@@ -42,7 +45,10 @@ public final class Queues {
         }
     }
 
-    /** What commands wait for. One that waits for a list must not hold up those that wait for a sorted set at the same key. */
+    /**
+     * Returns the topic on which commands block for a key. The topic includes the type, so that a client blocked on a
+     * list does not delay clients blocked on a sorted set at the same key.
+     */
     public byte[] topic(Value.Kind kind, byte[] key) {
         return topic(database.selected(), kind, key);
     }
@@ -55,14 +61,19 @@ public final class Queues {
                 .array();
     }
 
-    /** Lets a command wait for one of these topics, or until all keys of its database are {@link #replaced}. */
+    /**
+     * Blocks a command until one of the topics is signalled, or until its database is flushed or swapped
+     * ({@link #replaced}).
+     */
     public boolean await(WriteContext context, Duration patience, byte[]... topics) {
         byte[][] all = Arrays.copyOf(topics, topics.length + 1);
         all[topics.length] = new byte[] {(byte) database.selected()};
         return context.await(patience, all);
     }
 
-    /** Any key of a database may have come or gone. */
+    /**
+     * Wakes all commands that are blocked in a database, because a flush or swap may have created or deleted any key.
+     */
     public static void replaced(WriteContext context, int database) {
         context.signalAll(new byte[] {(byte) database});
     }
@@ -74,13 +85,16 @@ public final class Queues {
         }
     }
 
-    /** How many have appeared in this entry before a key's; very many if it did not. */
+    /**
+     * Returns the number of keys that became ready before this key in the current log entry, or
+     * {@code Integer.MAX_VALUE} if this key did not become ready.
+     */
     public int before(WriteContext context, byte[] key) {
         look(context);
         return appeared.getOrDefault(ByteBuffer.wrap(topic(Value.Kind.STRING, key)), Integer.MAX_VALUE);
     }
 
-    /** Begins or ends a transaction, in which nothing waits. */
+    /** Marks the start or end of a transaction, inside which no command blocks. */
     public void inTransaction(boolean begins) {
         inTransaction = begins;
     }

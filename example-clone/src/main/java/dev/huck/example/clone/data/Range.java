@@ -1,23 +1,23 @@
 package dev.huck.example.clone.data;
 
 /**
- * The part of a string or a list that a client means by two positions. Both are included, and negative ones count from the
- * end.
+ * A range of a string or list, resolved from a client's start and end index. The client's indexes are inclusive, and
+ * negative indexes count from the end.
  *
- * @param from the first position, from 0
- * @param count how many there are; may be 0
+ * @param from the zero-based first index
+ * @param count the length of the range; may be 0
  */
 public record Range(long from, long count) {
 
     public static final Range ALL = new Range(0, Long.MAX_VALUE);
 
-    /** As Redis understands positions in a string: an end before the first byte means the first byte. */
+    /** Resolves a range of a string as Redis does: an end index before the first byte means the first byte. */
     public static Range ofString(long start, long end, long length) {
         boolean isBackwards = start < 0 && end < 0 && start > end;
         return isBackwards ? new Range(0, 0) : of(start, end < 0 ? Math.max(0, end + length) : end, length);
     }
 
-    /** A single position; nothing if it is outside. */
+    /** Returns the range of a single index, or an empty range if the index is out of bounds. */
     public static Range at(long index, long length) {
         long from = index < 0 ? index + length : index;
         return from < 0 || from >= length ? new Range(0, 0) : new Range(from, 1);

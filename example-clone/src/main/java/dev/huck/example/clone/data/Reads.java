@@ -11,17 +11,19 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The keys that this node's clients have just read. Reads are not in the log, but they decide which keys are evicted, so each node
- * writes them there ten times a second. Not a part of the data.
+ * Collects the keys that this node's clients have recently read. Reads are not in the log but decide which keys are
+ * evicted, so each node proposes its collected keys ten times a second. This buffer is not replicated state.
  */
 public final class Reads {
-    /** The write: database, key and number of reads, again and again. */
+    /** The name of the internal write that reports reads. Its arguments are triples of database, key and read count. */
     public static final String COMMAND = "keys-were-read";
-    /** More reads of one key in one write count as this many. */
+    /** The read count of one key in one report is capped at this value. */
     public static final int MOST_TIMES = 100_000;
 
     private static final Duration DELAY = Duration.ofMillis(100);
-    /** Of one write. Keys beyond that are left out: those that are read often are most likely among the others. */
+    /**
+     * The size limit of one report. Further keys are dropped; frequently read keys are most likely included already.
+     */
     private static final int MOST_BYTES = 256 << 10;
 
     private static final int OVERHEAD = 16;

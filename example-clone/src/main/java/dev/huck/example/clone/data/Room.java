@@ -6,22 +6,23 @@ import java.util.function.LongSupplier;
 import java.util.function.ToIntFunction;
 
 /**
- * Refuses commands that need much more memory than their own length, if the heap lacks it. The engine only looks at how full the heap is
- * already, and an entry that does not fit would end every node, again at each restart. The size of the heap is one of the {@link
- * Settings}, and the weight of the data is the same everywhere, so all nodes decide alike.
+ * Refuses a command that needs much more memory than its own length if the heap is too small for it. The engine checks
+ * only how full the heap already is, and a log entry that exhausts the heap would crash every node, again on each
+ * restart. The heap size is one of the replicated {@link Settings} and the estimated data size is the same everywhere,
+ * so all nodes make the same decision.
  */
 public final class Room {
-    /** To add less is left to the engine, which keeps some of the heap free. */
+    /** Smaller allocations are not checked, because the engine keeps some of the heap free. */
     private static final int LITTLE = 4 << 10;
 
     public static final Room UNLIMITED = new Room(() -> 0, () -> 0);
 
-    /** A string with a deadline is copied when it is read, changed and stored. */
+    /** A string with a TTL is copied three times: when it is read, changed and stored. */
     private static final int COPIES = 3;
-    /** The objects around an element in a collection of Java's. */
+    /** The overhead of the objects around one element of a Java collection. */
     private static final int OBJECTS = 64;
 
-    /** What a part of a reply takes beside its content, on its way through a follower. */
+    /** The overhead of one part of a reply while a follower forwards the reply. */
     private static final int PART = 80;
 
     private static final long MOST_POPPED = 200 << 20;
@@ -30,70 +31,73 @@ public final class Room {
     private final LongSupplier weight;
 
     /**
-     * Creates the object.
+     * Creates a guard that reads the heap size and the data size for each check.
      *
-     * @param heap in bytes; 0 for no limit
-     * @param weight of the data
+     * @param heap supplies the heap size in bytes; 0 for no limit
+     * @param weight supplies the estimated size of the data in bytes
      */
     Room(LongSupplier heap, LongSupplier weight) {
         this.heap = heap;
         this.weight = weight;
     }
 
-    /** Of the data. */
+    /** Returns the estimated size of the data in bytes. */
     public long weight() {
         return weight.getAsLong();
     }
 
-    /** How much the data may grow: up to half of the heap. */
+    /** Returns the number of bytes by which the data may grow before it fills half of the heap. */
     private long free() {
         return heap.getAsLong() == 0 ? Long.MAX_VALUE : heap.getAsLong() / 2 - weight();
     }
 
-    /** How much a command may use while it runs. There is always some, so that reads and deletes go on. */
+    /**
+     * Returns the number of bytes that a command may allocate temporarily. The limit is never zero, so that reads and
+     * deletes keep working.
+     */
     private long spare() {
         return Math.max(free(), heap.getAsLong() / 16);
     }
 
-    /** The most bytes in a string that a command makes, or in a command that a script makes. */
+    /** Returns the maximum size of a string that a command builds, or of a command that a script builds. */
     public long longest() {
         return spare() / COPIES;
     }
 
     /**
-     * To be called before a command adds to the data.
+     * Checks that the data may grow by this many bytes. A command calls this method before it adds data.
      *
-     * @throws CommandException if there is no room for it
+     * @throws CommandException if there is not enough memory
      */
     public void take(long bytes) {
         takeMore(0, bytes);
     }
 
-    /** The same for a command that has added something already. */
+    /** Like {@link #take}, for a command that has already added some bytes. */
     public void takeMore(long added, long more) {
         if (added + more >= LITTLE && more > free()) {
             throw full();
         }
     }
 
-    /** As {@link #take}, for a string that changes its length. */
+    /** Like {@link #take}, for a string whose length changes. */
     public void takeString(int before, long after) {
         if (after > before) {
             take(COPIES * after - before);
         }
     }
 
-    /** As {@link #take}, for a copy of a value. */
+    /** Like {@link #take}, for a copy of an existing value. */
     public void takeCopy(LongSupplier size) {
-        if (free() < weight()) { // Else any value fits, and to weigh one takes as long as to copy it.
+        if (free() < weight()) { // Otherwise any value fits, and measuring a value takes as long as copying it.
             take(size.getAsLong());
         }
     }
 
     /**
-     * To be called before a command allocates what it only needs while it runs.
+     * Checks that a command may allocate this many bytes for temporary use while it runs.
      *
-     * @throws CommandException if there is no room for it
+     * @throws CommandException if there is not enough memory
      */
     public void borrow(long bytes) {
         if (bytes >= LITTLE && bytes > spare()) {
@@ -102,11 +106,12 @@ public final class Room {
     }
 
     /**
-     * To be called before elements are popped. They would be lost if their reply were not sent, and the engine limits
-     * replies to an eighth of the heap, and by default to 256 MB. A single one can always be popped.
+     * Checks, before a pop, that the reply will not be too large. Popped elements are lost if their reply is not sent,
+     * and the engine limits a reply to an eighth of the heap and by default to 256 MB. A single element can always be
+     * popped.
      *
-     * @param parts how many parts the reply has for each
-     * @throws CommandException if there are too many
+     * @param parts the number of reply parts for each element
+     * @throws CommandException if the reply would be too large
      */
     public <T> void checkPop(List<T> elements, ToIntFunction<T> length, int parts) {
         if (elements.size() < 2 || heap.getAsLong() == 0) {
@@ -126,12 +131,12 @@ public final class Room {
                 + " MB. Work on fewer elements, delete something, or start all nodes with a larger heap (-Xmx)");
     }
 
-    /** Begins to count. */
+    /** Returns a new counter for the elements that a command collects. */
     public Tally tally() {
         return new Tally();
     }
 
-    /** Counts the elements that a command collects before it replies or stores them. */
+    /** Counts the memory of the elements that a command collects before it replies with them or stores them. */
     public final class Tally {
         private long bytes;
         private long most;
@@ -139,16 +144,17 @@ public final class Room {
         private Tally() {}
 
         /**
-         * Counts one more, and returns it. The first always fits, so that any element can be read or popped.
+         * Counts an element and returns it. The first element is always accepted, so that any element can be read or
+         * popped.
          *
-         * @throws CommandException if those before it are too many already
+         * @throws CommandException if the elements counted so far already exceed the limit
          */
         public byte[] add(byte[] element) {
             add(element.length);
             return element;
         }
 
-        /** The same by its length. */
+        /** Counts an element by its length, and throws if the limit is already exceeded. */
         public void add(long length) {
             if (isFull()) {
                 throw full();
@@ -156,12 +162,12 @@ public final class Room {
             count(length);
         }
 
-        /** The same without a refusal. */
+        /** Counts an element by its length without checking the limit. */
         public void count(long length) {
             bytes += length + OBJECTS;
         }
 
-        /** Whether one more would be refused: a command that may return fewer stops here. */
+        /** Whether the next element would be refused. A command that may return fewer elements stops at this point. */
         public boolean isFull() {
             if (bytes >= LITTLE && most == 0) {
                 most = spare();
@@ -169,7 +175,9 @@ public final class Room {
             return bytes >= LITTLE && bytes > most;
         }
 
-        /** As {@link Room#take}, for all of them. They are in memory twice until the command ends. */
+        /**
+         * Like {@link Room#take}, for all counted elements. The elements are in memory twice until the command ends.
+         */
         public void take() {
             Room.this.take(2 * bytes);
         }

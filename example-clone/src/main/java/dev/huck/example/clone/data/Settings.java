@@ -10,15 +10,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The settings that change what commands do, and so are a part of the data.
+ * The settings that change the behaviour of commands and are therefore part of the replicated state.
  *
- * @param events the classes of {@link Notifications} that are sent
- * @param maxMemory in bytes; 0 for no limit
- * @param policy which keys go at that limit
- * @param samples among how many keys one is chosen
- * @param streamBlock the most entries in one of the {@code StreamBlocks}; 0 for any number
- * @param heapSize of a node, in bytes, for {@link Room}; 0 if it is not known
- * @param redeliverAfter the milliseconds after which a pop is put back if the client's node has not confirmed it; 0 for never
+ * @param events the classes of keyspace events that {@link Notifications} publishes
+ * @param maxMemory the limit on the data size in bytes; 0 for no limit
+ * @param policy decides which keys are evicted at the memory limit
+ * @param samples the number of keys that are sampled to choose one key for eviction
+ * @param streamBlock the maximum number of entries in one of the {@code StreamBlocks}; 0 for no limit
+ * @param heapSize the heap size of a node in bytes, for {@link Room}; 0 if unknown
+ * @param redeliverAfter the milliseconds after which popped elements are pushed back unless the client's node has
+ *     confirmed the reply; 0 for never
  */
 public record Settings(
         String events,
@@ -36,11 +37,11 @@ public record Settings(
     public static final String HEAP_SIZE = "heap-size";
     public static final String REDELIVER_AFTER = "redeliver-after";
 
-    /** Redis looks at 5 keys, but remembers good candidates. */
+    /** The default is 10 eviction samples. Redis samples only 5 keys, but it also keeps a pool of good candidates. */
     public static final Settings DEFAULT = new Settings("", 0, Policy.NOEVICTION, 10, 100, 0, 30_000);
 
     private static final int MOST_SAMPLES = 64;
-    /** A shorter time would be over before a healthy node has confirmed a pop, and was probably meant in seconds. */
+    /** A shorter timeout would expire before a healthy node has confirmed a pop, and was probably meant in seconds. */
     private static final long SOONEST_REDELIVERY = 1000;
 
     private static final long LATEST_REDELIVERY = 86_400_000;
@@ -58,15 +59,15 @@ public record Settings(
         NOEVICTION;
 
         public final String title = name().toLowerCase(Locale.ROOT).replace('_', '-');
-        /** Whether only keys with a deadline may go. */
+        /** Whether only keys with a TTL may be evicted. */
         public final boolean isVolatile = title.startsWith("volatile");
 
         public final boolean isByFrequency = title.endsWith("lfu");
-        /** Whether it needs {@link Uses}. */
+        /** Whether the policy is LRU or LFU, and so needs {@link Uses}. */
         public final boolean isByUse = isByFrequency || title.endsWith("lru");
     }
 
-    /** Each name with its value, as {@code CONFIG GET} shows it. */
+    /** Returns the name and value of each setting, as {@code CONFIG GET} shows them. */
     public Map<String, String> all() {
         return Map.of(
                 EVENTS,
@@ -85,7 +86,7 @@ public record Settings(
                 Long.toString(redeliverAfter));
     }
 
-    /** These with the changes of a command: names and values in turn. */
+    /** Returns a copy with the changes from a command whose arguments alternate between names and values. */
     public Settings with(Command changes) {
         if (changes.count() % 2 != 0) {
             throw CommandException.syntax();
@@ -98,9 +99,9 @@ public record Settings(
     }
 
     /**
-     * These with one changed.
+     * Returns a copy in which one setting is changed.
      *
-     * @throws CommandException in Redis's words if the value is wrong
+     * @throws CommandException with the error text of Redis if the value is invalid
      */
     Settings with(String name, String value) {
         if (!all().containsKey(name)) {
@@ -116,7 +117,7 @@ public record Settings(
                 name.equals(REDELIVER_AFTER) ? redeliverAfter(value) : redeliverAfter);
     }
 
-    /** As in Redis, 1k is 1,000 bytes and 1kb 1,024. */
+    /** Parses a memory size. As in Redis, 1k is 1,000 bytes and 1kb is 1,024 bytes. */
     private static long size(String name, String value) {
         Matcher size = SIZE.matcher(value.toLowerCase(Locale.ROOT));
         if (size.matches()) {
@@ -124,7 +125,7 @@ public record Settings(
             for (int i = size.group(2).isEmpty() ? 0 : "kmg".indexOf(size.group(2)) + 1; i > 0; i--) {
                 unit *= size.group(3).isEmpty() ? 1000 : 1024;
             }
-            long number = Long.parseUnsignedLong(size.group(1)); // Negative if it is too large.
+            long number = Long.parseUnsignedLong(size.group(1)); // The number is negative if it overflows a signed long.
             if (number >= 0 && number <= Long.MAX_VALUE / unit) {
                 return number * unit;
             }

@@ -12,18 +12,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets writes that the released build lacks take effect only once every member knows them, so that nodes can be replaced one
- * by one. A command needs nothing for it, as long as {@link #RELEASED} lists what the release had.
+ * Supports rolling upgrades: a write command that the first release lacks takes effect only when every member supports
+ * it. A new command needs no code for this check, as long as {@link #RELEASED} lists the writes of that release.
  *
- * <p>Until then clients are told so before it gets to the log. If their node has just started and does not know the version in use,
- * the command ends there as it does on the nodes of the release: they compare results.
+ * <p>Until all members are upgraded, such a command is refused before it is proposed. If the client's node has just
+ * started and does not know the cluster's command version, the command is logged and fails with exactly the error of
+ * the first release, because nodes compare their results.
  */
 public final class Upgrade {
-    /** The version of commands with which everything here takes effect. The release has version 1. */
+    /** The command version that enables all commands except scripts. The first release has version 1. */
     public static final int NEWEST = 2;
-    /** The one with which scripts run. A node that can't run them does not know it. */
+    /** The command version that enables scripts. A node without a script engine does not support this version. */
     public static final int SCRIPTS = 3;
-    /** The release's writes. It had no options of {@code SET}. */
+    /** The write commands of the first release, in which {@code SET} had no options. */
     private static final Set<String> RELEASED = Set.of(
             "append",
             "decr",
@@ -41,7 +42,7 @@ public final class Upgrade {
 
     private volatile boolean isComplete;
 
-    /** Handles a command of a table, in both passes. */
+    /** Dispatches a command from a table, both when the command is routed and when it is applied. */
     public void dispatch(CommandTable commands, Applier applier, Command command) {
         CommandSpec spec = isComplete ? null : specOfNew(commands, command);
         if (spec == null) {
@@ -63,7 +64,7 @@ public final class Upgrade {
         }
     }
 
-    /** Refuses what the release lacks, if it is known that a member does too. */
+    /** Refuses a command that the first release lacks, if a member is known to run that release. */
     public void route(Caller caller) {
         int inUse = caller.version();
         if (inUse != 0 && inUse < NEWEST) {
@@ -77,9 +78,9 @@ public final class Upgrade {
     }
 
     /**
-     * Refuses a script before it is in the log, unless every member can run it.
+     * Refuses a script before it is proposed, unless every member can run scripts.
      *
-     * @param inUse the version of the commands; 0 if it is not known yet
+     * @param inUse the cluster's command version; 0 if not known yet
      */
     public static void routeScript(int inUse, Command command) {
         if (inUse == 1) {
@@ -89,7 +90,7 @@ public final class Upgrade {
         }
     }
 
-    /** The description of a write that the release lacks; null for other commands. */
+    /** Returns the specification of a write command that the first release lacks, or null for any other command. */
     private static @Nullable CommandSpec specOfNew(CommandTable commands, Command command) {
         if (RELEASED.contains(command.name()) && !(command.name().equals("set") && command.count() > 2)) {
             return null;
@@ -98,17 +99,17 @@ public final class Upgrade {
         return spec != null && spec.flags().contains("write") ? spec : null;
     }
 
-    /** Refuses a script that is applied, unless every member can run it. */
+    /** Refuses a script while it is applied, unless every member can run scripts. */
     public static void needScripts(int inUse, Command command) {
         if (inUse == 1) {
-            throw CommandException.unknown(command); // As on nodes of the release.
+            throw CommandException.unknown(command); // Nodes of the first release give the same error.
         } else if (inUse < SCRIPTS) {
             throw new CommandException(
                     "ERR not done: some nodes of this cluster can't run scripts; their logs say why");
         }
     }
 
-    /** Whether all members know everything here. */
+    /** Whether every member supports {@link #NEWEST}. */
     public boolean isComplete(WriteContext context) {
         if (context.version() >= NEWEST) {
             if (!isComplete) {

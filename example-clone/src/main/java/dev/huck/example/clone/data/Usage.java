@@ -6,12 +6,15 @@ import dev.huck.raft.api.WriteContext;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Notes the use of keys: in a write at once, in a read by way of the log. */
+/** Records key accesses for LRU and LFU eviction: directly for a write, and through a later log entry for a read. */
 public final class Usage {
     private final Reads reads = new Reads();
-    /** Since when uses are noted, in milliseconds. A key without a note has not been used since. */
+    /**
+     * The time, in milliseconds, at which access tracking started. A key without an access record has not been accessed
+     * since.
+     */
     private long since;
-    /** A write looks for a key before it changes it, which is one use. */
+    /** The most recently accessed key. A write looks a key up and then changes it, which counts as a single access. */
     private byte @Nullable [] lastKey;
 
     private long lastNanos;
@@ -25,7 +28,7 @@ public final class Usage {
         since = millis;
     }
 
-    /** A key is used, or is about to be created. */
+    /** Records that a key is accessed or is about to be created. */
     void note(ReadContext context, int database, Uses uses, byte[] key) {
         if (!(context instanceof WriteContext write)) {
             reads.add(context, database, key);
@@ -36,12 +39,12 @@ public final class Usage {
             Use before = uses.get(key);
             long now = Deadlines.now(write);
             uses.put(key, before == null ? Use.first(now) : before.again(now, 1, write.random()));
-        } else if (uses.get(key) == null) { // The same write has removed it in between.
+        } else if (uses.get(key) == null) { // The same write command has deleted the key since its first access.
             uses.put(key, Use.first(Deadlines.now(write)));
         }
     }
 
-    /** What is known of a key that exists. */
+    /** Returns the access record of an existing key, or a default record if the key has not been accessed. */
     public Use of(Uses uses, byte[] key) {
         Use use = uses.get(key);
         return use == null ? Use.first(since) : use;

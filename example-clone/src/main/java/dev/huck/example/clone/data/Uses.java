@@ -5,16 +5,24 @@ import java.nio.ByteBuffer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** When the keys of a database were last used, and how often. Empty unless the policy of {@code Eviction} asks for that. */
+/**
+ * The last access time and access frequency of the keys of one database. Empty unless the eviction policy is LRU or
+ * LFU.
+ */
 public final class Uses {
-    /** The length of a note: the time in milliseconds (56 bits), and the frequency (8 bits). */
+    /** The length of an access record: the time in milliseconds (56 bits) and the frequency (8 bits). */
     static final int NOTE = Long.BYTES;
 
-    /** The frequency of a new key, so that it is not the first to go. These three numbers are Redis's defaults. */
+    /**
+     * The frequency of a new key, which keeps it from being evicted first. The three LFU constants are the defaults of
+     * Redis.
+     */
     private static final int FRESH = 5;
-    /** Each step of the frequency takes this many more uses than the one before it. */
+    /**
+     * Each increment of the frequency counter takes, on average, this many more accesses than the previous increment.
+     */
     private static final int FACTOR = 10;
-    /** A frequency falls by one in this many milliseconds without a use. */
+    /** The frequency counter of a key drops by one after this many milliseconds without an access. */
     private static final long DECAY = 60_000;
 
     private static final int HIGHEST = 255;
@@ -22,10 +30,10 @@ public final class Uses {
     private final KeyTree notes = new KeyTree();
 
     /**
-     * What is known of a key.
+     * The access statistics of one key.
      *
-     * @param millis when it was last used
-     * @param frequency grows with the square root of the number of uses
+     * @param millis the time of the last access
+     * @param frequency the LFU counter, which grows with the square root of the number of accesses
      */
     public record Use(long millis, int frequency) {
         public static Use first(long millis) {

@@ -6,11 +6,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is at a key. A string without a deadline is stored as it is; anything else as a marked value of the {@code KeyTree},
- * whose first byte says what follows.
+ * The value of a key, with its type and expiry time. A string without a TTL is stored as raw bytes. Any other value is
+ * stored as a marked value of the {@code KeyTree}, whose first byte describes the rest.
  */
 public final class Value {
-    /** The kind of a value. */
+    /** The Redis data type of a value. */
     public enum Kind {
         STRING(0, "string"),
         LIST(1, "list"),
@@ -19,12 +19,12 @@ public final class Value {
         ZSET(4, "zset"),
         STREAM(5, "stream");
 
-        /** Codes are numbered like these. */
+        /** The types, indexed by their stored code. */
         private static final Kind[] BY_CODE = values();
 
-        /** What is stored. */
+        /** The number that represents the type in stored values and snapshots. */
         final int code;
-        /** What {@code TYPE} replies. */
+        /** The name of the type in the reply to {@code TYPE}. */
         public final String title;
 
         Kind(int code, String title) {
@@ -32,7 +32,7 @@ public final class Value {
             this.title = title;
         }
 
-        /** The kind with a code; null if there is none. */
+        /** Returns the type with the given code, or null if the code is unknown. */
         static @Nullable Kind of(int code) {
             return code < BY_CODE.length ? BY_CODE[code] : null;
         }
@@ -41,10 +41,10 @@ public final class Value {
     /** The maximum length of a string, as in Redis. */
     public static final int MAX_LENGTH = 512 << 20;
 
-    /** Instead of the number of a collection. */
+    /** The collection number of a value that has no elements in the collection store. */
     public static final long NO_COLLECTION = 0;
 
-    /** In the first byte, beside the kind. It makes that byte negative. */
+    /** A flag in the first byte, next to the type code. The flag is the sign bit of that byte. */
     private static final int HAS_DEADLINE = 0x80;
 
     private final Kind kind;
@@ -52,10 +52,10 @@ public final class Value {
     private final byte[] content;
 
     /**
-     * Creates a value.
+     * Creates a value that takes ownership of the content array.
      *
-     * @param deadline see {@link Deadlines}
-     * @param content must not be changed any more
+     * @param deadline the expiry time, as defined by {@link Deadlines}
+     * @param content the bytes of the value, which the caller must not modify afterwards
      */
     public Value(Kind kind, long deadline, byte[] content) {
         this.kind = kind;
@@ -67,7 +67,7 @@ public final class Value {
         return new Value(Kind.STRING, Deadlines.NONE, string);
     }
 
-    /** Whether it is stored as it is. */
+    /** Whether the value is a string without a TTL, which is stored as raw bytes. */
     boolean isPlain() {
         return kind == Kind.STRING && deadline == Deadlines.NONE;
     }
@@ -81,17 +81,17 @@ public final class Value {
     }
 
     /**
-     * The bytes of a string, or those of a collection: either all of it, and then the first is not 0, or first its number among
-     * the {@link Elements}. They must not be changed.
+     * Returns the bytes of the value, which must not be modified. For a collection they are either the packed elements,
+     * with a non-zero first byte, or start with the collection's number in the {@link Elements}.
      */
     public byte[] content() {
         return content;
     }
 
     /**
-     * The same, if it is of this kind.
+     * Returns the content after checking that the value has the given type.
      *
-     * @throws CommandException in Redis's words if it is not
+     * @throws CommandException with the {@code WRONGTYPE} error if the value has another type
      */
     public byte[] content(Kind wanted) {
         if (kind != wanted) {
@@ -100,17 +100,17 @@ public final class Value {
         return content;
     }
 
-    /** The number of the collection whose elements belong to this value; {@link #NO_COLLECTION} if there is none. */
+    /** Returns the number of the collection that holds the elements of this value, or {@link #NO_COLLECTION}. */
     public long collection() {
         return hasCollection() ? ByteBuffer.wrap(content).getLong() : NO_COLLECTION;
     }
 
-    /** Whether its elements are elsewhere. */
+    /** Whether the elements of this value are in the collection store. */
     public boolean hasCollection() {
         return kind != Kind.STRING && content[0] == 0;
     }
 
-    /** The same with the elements of another collection. */
+    /** Returns a copy of this value that refers to another collection number. */
     public Value withCollection(long number) {
         byte[] other = content.clone();
         ByteBuffer.wrap(other).putLong(number);
@@ -144,12 +144,12 @@ public final class Value {
                 kind(stored[0]), deadline(stored), Arrays.copyOfRange(stored, start(stored[0]), stored.length));
     }
 
-    /** The kind of a stored value, by its first byte. */
+    /** Returns the type of an encoded value, given its first byte. */
     static Kind kind(byte first) {
         return Kind.BY_CODE[first & 0xff & ~HAS_DEADLINE];
     }
 
-    /** The deadline alone, without a copy of the content. */
+    /** Returns the deadline of an encoded value without copying its content. */
     static long deadline(byte[] stored) {
         return deadline(stored, 0);
     }

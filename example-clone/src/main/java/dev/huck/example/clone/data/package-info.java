@@ -1,2 +1,5 @@
-/** The databases and what their values are made of: deadlines, elements, settings, snapshots. Commands reach it by {@code Database}. */
+/**
+ * The databases and their parts: values, collections, expiry, settings and the snapshot format. Commands access the
+ * data through {@code Database}.
+ */
 package dev.huck.example.clone.data;

@@ -11,7 +11,10 @@ import dev.huck.example.clone.rdb.ValueSink;
 import dev.huck.example.clone.sorted.SortedMembers;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a value of what is read from a payload. Its elements belong to no key yet, so it has to be stored or discarded. */
+/**
+ * Builds a value from the elements of a {@code RESTORE} payload. The elements belong to no key yet, so the caller must
+ * store or discard the value.
+ */
 final class RdbBuilder implements ValueSink {
     private static final byte[] NOTHING = {};
 
@@ -20,7 +23,7 @@ final class RdbBuilder implements ValueSink {
     private final SortedMembers members;
     private @Nullable ListValue list;
     private Value.@Nullable Kind kind;
-    /** That of a string or stream. */
+    /** The content of the value, if it is a string or a stream. */
     private byte[] content = NOTHING;
 
     RdbBuilder(Elements elements) {
@@ -65,7 +68,7 @@ final class RdbBuilder implements ValueSink {
 
     private static void checkNew(@Nullable Object old) throws RdbException {
         if (old != null) {
-            throw RdbException.damaged("an element that is there twice");
+            throw RdbException.damaged("a duplicate element");
         }
     }
 

@@ -20,7 +20,7 @@ import dev.huck.raft.api.WriteContext;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** {@code DUMP} and {@code RESTORE}: one value in Redis's format. */
+/** {@code DUMP} and {@code RESTORE}, which serialize and deserialize one value in the RDB format of Redis. */
 public final class RdbCommands {
     private static final long NOT_GIVEN = -1;
 
@@ -58,7 +58,7 @@ public final class RdbCommands {
             reply.nil();
             return;
         }
-        database.room().borrow(3 * database.weight(value)); // The buffer doubles as it grows, and is copied.
+        database.room().borrow(3 * database.weight(value)); // The output buffer doubles as it grows, and is copied at the end.
         try {
             reply.bulk(Payload.of(out -> {
                 out.next(RdbValues.type(value.kind()));
@@ -116,7 +116,7 @@ public final class RdbCommands {
         long before = database.weight();
         Value value = read(command.bytes(2), builder).withDeadline(deadline);
         try {
-            // Its elements count as data already.
+            // The elements of the restored value are already included in the data size.
             database.room().takeMore(database.weight() - before, value.content().length);
         } catch (CommandException e) {
             builder.discard();
@@ -145,7 +145,7 @@ public final class RdbCommands {
         }
     }
 
-    /** The key is a new one, even if it replaces another. */
+    /** Gives the restored key a fresh access record, even if it replaces an existing key. */
     private void setUse(byte[] key, Options options, long now) {
         if (database.settings().policy().isByUse) {
             boolean isByFrequency = database.settings().policy().isByFrequency;

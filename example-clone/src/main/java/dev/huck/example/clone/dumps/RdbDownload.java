@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** A client's connection as a stream that blocks while the client does not read. */
+/** An output stream that sends an RDB file over a client connection, and blocks while the client is not reading. */
 final class RdbDownload extends OutputStream implements ByteHandler {
     static final int PIECE = 32 << 10;
 
@@ -44,12 +44,15 @@ final class RdbDownload extends OutputStream implements ByteHandler {
         connection.close();
     }
 
-    /** Waits for the client to leave: closing would drop what a slow one has not read yet. */
+    /**
+     * Waits for the client to disconnect, because closing the connection would drop bytes that a slow client has not
+     * read yet.
+     */
     void awaitEnd() throws InterruptedIOException {
         await(() -> false);
     }
 
-    /** Returns false if the client has left, or it takes too long. */
+    /** Waits until the condition holds. Returns false if the client disconnects or the timeout expires. */
     private synchronized boolean await(BooleanSupplier condition) throws InterruptedIOException {
         long end = System.nanoTime() + PATIENCE;
         try {

@@ -32,22 +32,28 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
-/** {@code SYNC}, with which {@code redis-cli --rdb} takes a dump. A thread of its own writes it, from data that was captured. */
+/**
+ * Implements {@code SYNC}, with which {@code redis-cli --rdb} downloads an RDB file. A dedicated thread writes the file
+ * from a captured view of the data.
+ */
 public final class RdbExport {
-    /** The read that captures. It is in no table, and exists only with a ticket. */
+    /**
+     * The name of the internal read that captures the data. The read is in no command table, and is accepted only with
+     * the ID of a pending capture.
+     */
     private static final String CAPTURE = "sync-capture";
 
-    /** Each keeps old data in memory while it runs. */
+    /** Concurrent dumps are limited because each dump keeps old versions of the data in memory. */
     private static final int AT_ONCE = 2;
 
-    // These two belong to the process, as a node replaces its machine when it gets a snapshot.
+    // These two fields are static because a node replaces its state machine when it installs a snapshot.
     private static final Semaphore RUNNING = new Semaphore(AT_ONCE);
     private static final Map<String, CompletableFuture<Image>> TICKETS = new ConcurrentHashMap<>();
 
     private final Database database;
     private final Scripts scripts;
 
-    /** What goes into a dump. */
+    /** The captured databases and function libraries that go into an RDB file. */
     record Image(Database.Image data, List<byte[]> libraries) {}
 
     public RdbExport(Database database, Scripts scripts) {
@@ -80,13 +86,16 @@ public final class RdbExport {
         reply.ok();
     }
 
-    /** After any other code a Redis would try {@code SYNC}, and take itself for up to date. */
+    /**
+     * Refuses {@code PSYNC} with {@code NOMASTERLINK}. After any other error code a Redis replica would fall back to
+     * {@code SYNC} and wrongly consider itself up to date.
+     */
     private static void psync(Command command, Reply reply) {
         reply.error(
                 "NOMASTERLINK Huck has no replicas of Redis's kind: let a node join, or take a dump with redis-cli --rdb");
     }
 
-    /** Handles the read that captures; returns false for any other command. */
+    /** Handles the internal read that captures the data. Returns false for any other command. */
     public boolean route(Applier applier, Command command) {
         CompletableFuture<Image> ticket =
                 command.name().equals(CAPTURE) && command.count() == 1 ? TICKETS.get(command.string(0)) : null;
@@ -120,8 +129,8 @@ public final class RdbExport {
                     try {
                         send(connection, download);
                     } catch (IOException | UncheckedIOException e) {
-                        // The client has left, or stopped reading. It knows the length, so it knows that something is
-                        // missing.
+                        // The client has disconnected or stopped reading. It has received the length, so it can detect
+                        // the truncated dump.
                     } finally {
                         RUNNING.release();
                         connection.close();
@@ -151,7 +160,7 @@ public final class RdbExport {
         download.awaitEnd();
     }
 
-    /** The length comes first, so the dump is made twice. */
+    /** Sends the dump. Its length must be sent first, so the dump is generated twice. */
     private static void send(Image image, RdbDownload download) throws IOException {
         long[] length = {0};
         write(image, new OutputStream() {

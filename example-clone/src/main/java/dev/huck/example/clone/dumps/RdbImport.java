@@ -20,13 +20,13 @@ import java.io.IOException;
 import java.util.stream.IntStream;
 
 /**
- * {@code IMPORT}: the cluster's side of {@code bin/clone import} and {@code follow}. While an import lasts, the cluster is like a replica
- * of Redis: it refuses other writes, and hides keys whose time is over without removing them.
+ * The {@code IMPORT} commands, the server side of {@code bin/clone import} and {@code follow}. During an import the
+ * cluster behaves like a Redis replica: it refuses other writes, and hides expired keys without removing them.
  */
 public final class RdbImport {
     private static final String NAME = "import";
     private static final int LONGEST_WORD = 200;
-    /** Of a step: the longest string, twice. */
+    /** The maximum size of an import step, which is twice the maximum length of a string. */
     private static final int LONGEST_STEP = 1 << 30;
 
     private final Database database;
@@ -55,7 +55,7 @@ public final class RdbImport {
         table.write("import|resume", arity(3), this::resume, spec -> admin(spec)
                 .check(RdbImport::checkRun)
                 .help("Lets a run take over from another, and returns the status.", "run", "earlier-run"));
-        // Not a step, because those are refused while memory is full.
+        // The flush is a separate command because import steps are refused while memory is full.
         table.write("import|flush", arity(2), this::flush, spec -> admin(spec)
                 .check(RdbImport::checkRun)
                 .help("Deletes all keys and functions, before the first step of a run.", "run"));
@@ -78,12 +78,15 @@ public final class RdbImport {
         return spec.flags("admin", "noscript");
     }
 
-    /** Sets the commands of which steps consist. */
+    /** Sets the table of the commands that an import step may contain. */
     public void consistOf(CommandTable table) {
         commands = table;
     }
 
-    /** Handles {@code IMPORT STATUS}, which must be up to date whatever the node's consistency is; returns false for the rest. */
+    /**
+     * Handles {@code IMPORT STATUS} as a linearizable read, whatever the node's consistency setting is. Returns false
+     * for other commands.
+     */
     public boolean route(Applier applier, Command command) {
         if (!command.name().equals(NAME) || command.count() != 1 || !command.is(0, "status")) {
             return false;
@@ -92,12 +95,15 @@ public final class RdbImport {
         return true;
     }
 
-    /** Whether an import lasts. */
+    /** Whether an import is in progress. */
     public boolean isOn() {
         return progress.isOn();
     }
 
-    /** A handler that is refused during an import. Transactions and scripts may run, as their parts come here too. */
+    /**
+     * Wraps a write handler so that it is refused during an import. Transactions and scripts may start, because their
+     * commands pass through this check too.
+     */
     public WriteHandler around(WriteHandler handler) {
         return (context, command, reply) -> {
             if (isOn() && !(context instanceof RdbSteps.Timeless) && changesData(command)) {
@@ -166,7 +172,7 @@ public final class RdbImport {
     }
 
     private void begin(WriteContext context, Command command, Reply reply) {
-        if (!progress.run().equals(command.string(1))) { // Else it is sent again.
+        if (!progress.run().equals(command.string(1))) { // If the run ID is already current, this command is a retry and changes nothing.
             if (command.count() == 2 && (isOn() || hasData())) {
                 throw new CommandException("INUSE the cluster has data, or another import has begun");
             }
@@ -187,7 +193,7 @@ public final class RdbImport {
     private void flush(WriteContext context, Command command, Reply reply) throws IOException {
         if (!progress.run().equals(command.string(1))) {
             throw new CommandException("INUSE the import has ended, or another run has taken over");
-        } else if (progress.step() > 0) { // It was sent twice, and this one was held up on its way.
+        } else if (progress.step() > 0) { // This flush is a delayed duplicate that arrived after the first step.
             throw new CommandException("STALE this is not what the import needs next; see IMPORT STATUS");
         }
         WriteContext own = new RdbSteps.Timeless(context);

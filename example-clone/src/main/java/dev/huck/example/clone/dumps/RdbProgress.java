@@ -8,18 +8,21 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far an import has got. It is replicated with the data, and a part of snapshots.
+ * The progress of an import, which is replicated with the data and included in snapshots.
  *
- * @param run the one whose steps are taken; empty if there is no import
- * @param step the number of the last that was applied
- * @param note what came with that one
- * @param failure why no more are taken; empty if they are
- * @param last the newest piece of the next step, if that has begun to arrive
+ * @param run the ID of the import run whose steps are accepted; empty if no import is in progress
+ * @param step the number of the last applied step
+ * @param note the text that the importer sent with the last applied step
+ * @param failure the reason why further steps are refused; empty if no step has failed
+ * @param last the most recent fragment of the next step; null if no fragment has arrived
  */
 public record RdbProgress(String run, long step, String note, String failure, @Nullable Piece last) {
     static final RdbProgress NONE = new RdbProgress("", 0, "", "", null);
 
-    /** Bytes of a step, up to an offset. Not a record, whose methods would recurse through all that came before. */
+    /**
+     * A fragment of an import step, linked to the previous fragment. The class is not a record, because the generated
+     * methods would recurse through the whole chain.
+     */
     public static final class Piece {
         private final @Nullable Piece before;
         private final byte[] bytes;
@@ -36,7 +39,7 @@ public record RdbProgress(String run, long step, String note, String failure, @N
         return !run.isEmpty();
     }
 
-    /** The same for a run, without pieces. */
+    /** Returns a copy with the given run ID and without the fragments of an incomplete step. */
     RdbProgress of(String other) {
         return new RdbProgress(other, step, note, failure, null);
     }
@@ -53,7 +56,7 @@ public record RdbProgress(String run, long step, String note, String failure, @N
         return new RdbProgress(run, step, note, reason, null);
     }
 
-    /** How many bytes of the next step there are. */
+    /** Returns the number of bytes of the next step that have arrived. */
     int received() {
         return last == null ? 0 : last.end;
     }
@@ -66,7 +69,10 @@ public record RdbProgress(String run, long step, String note, String failure, @N
         return all.array();
     }
 
-    /** After the scripts in a snapshot, and only during an import or if something follows. */
+    /**
+     * Writes the snapshot section that follows the scripts. The section is omitted unless an import is in progress or
+     * another section follows.
+     */
     public void write(DataOutput out, boolean isFollowed) throws IOException {
         if (isOn() || isFollowed) {
             out.writeUTF(run);

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the commands of one step of an import. All of them have worked at the source, so an error means that the copy differs. */
+/**
+ * Runs the commands of one import step. All of the commands succeeded on the source server, so an error means that the
+ * copy has diverged.
+ */
 final class RdbSteps {
     private static final int SHOWN = 200;
 
@@ -33,11 +36,11 @@ final class RdbSteps {
     }
 
     /**
-     * Runs commands, up to the first that fails.
+     * Runs the commands of a step, and stops at the first command that fails.
      *
-     * @param encoded one after the other, as the log has them
-     * @return why one has failed; null if none has
-     * @throws CommandException if one is unknown; then none has run
+     * @param encoded the concatenated commands, in the encoding of the log
+     * @return the reason why a command failed; null if all commands succeeded
+     * @throws CommandException if a command is unknown, in which case no command has run
      */
     @Nullable
     String run(WriteContext context, byte[] encoded, CommandTable commands) throws IOException {
@@ -99,8 +102,8 @@ final class RdbSteps {
     }
 
     /**
-     * A write for which no deadline has passed. The source had the key when it ran the command, however long ago that is, and says
-     * itself when a key expires.
+     * A write context in which no key has expired. The key existed when the source server ran the command, however long
+     * ago, and the source sends its own delete when a key expires.
      */
     record Timeless(WriteContext write) implements WriteContext {
         @Override

@@ -18,11 +18,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Between a stream as the clone keeps it and as Redis's format has it. */
+/** Converts streams between the representation of the clone and that of the RDB format. */
 final class RdbStreams {
     private RdbStreams() {}
 
-    /** Makes a stream, and returns what its key stores. */
+    /** Creates a stream from RDB data, and returns the content to store at its key. */
     static byte[] store(StreamData data, Elements elements) {
         StreamValue stream = StreamValue.create(elements);
         data.entries().forEach(entry -> stream.append(new StreamEntry(id(entry.id()), entry.words())));
@@ -40,7 +40,7 @@ final class RdbStreams {
         return stream.content();
     }
 
-    /** All of a stream. It works on a copy, as the classes of streams can't read what was captured. */
+    /** Reads a whole stream. This method works on a copy, because the stream classes can't read a captured view. */
     static StreamData load(Value value, SortedEntries elements) {
         Elements own = new Elements();
         long collection = own.create();

@@ -13,7 +13,7 @@ import dev.huck.example.clone.tree.KeyTree;
 import dev.huck.example.clone.tree.SortedEntries;
 import java.util.Arrays;
 
-/** Writes values in Redis's format, element by element. Redis packs the small ones itself when it reads them. */
+/** Writes values in the RDB format, element by element. Redis packs small collections itself when it loads them. */
 final class RdbValues {
     private RdbValues() {}
 
@@ -29,9 +29,9 @@ final class RdbValues {
     }
 
     /**
-     * Writes what follows the type.
+     * Writes the part of an RDB value that follows the type byte.
      *
-     * @param elements those of all collections, as they are or as they were captured
+     * @param elements the live or captured entries of all collections
      */
     static void write(Value value, SortedEntries elements, RdbOutput out) {
         switch (value.kind()) {
@@ -63,7 +63,7 @@ final class RdbValues {
             packed.visit(new byte[0], writer);
             return;
         }
-        // The fields are part 0. A sorted set has each member once more, in part 1.
+        // Part 0 of the collection holds the fields. A sorted set holds each member a second time in part 1.
         out.number(Elements.size(elements, value.collection()) / (kind == Value.Kind.ZSET ? 2 : 1));
         Elements.visit(
                 elements,

@@ -1,2 +1,2 @@
-/** Commands that bring data in or out in Redis's format. */
+/** Commands that import or export data in the RDB format of Redis. */
 package dev.huck.example.clone.dumps;

@@ -7,20 +7,23 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A circle or a box that is searched around some center.
+ * The shape of a geo search: a circle or a box around a center point.
  *
- * @param isBox else it is a circle
- * @param across meters from the center to its eastern edge
- * @param along meters from the center to its northern edge
- * @param unit the meters in the unit that the client uses
+ * @param isBox true for a box, false for a circle
+ * @param across the distance in meters from the center to the eastern edge
+ * @param along the distance in meters from the center to the northern edge
+ * @param unit the length in meters of the client's distance unit
  */
 record GeoArea(boolean isBox, double across, double along, double unit) {
-    /** Half of the equator on a Mercator map, in meters. */
+    /** Half the length of the equator on a Mercator map, in meters. */
     private static final double HALF_OF_MAP = 20037726.37;
-    /** A cell and its neighbors, as steps east and north. Unsorted results have this order, as in Redis. */
+    /**
+     * The east and north offsets of a cell and its eight neighbors. Unsorted search results come in this order, as in
+     * Redis.
+     */
     private static final int[][] STEPS = {{0, 0}, {0, 1}, {0, -1}, {1, 0}, {-1, 0}, {1, 1}, {-1, 1}, {1, -1}, {-1, -1}};
 
-    /** Reads a radius and a unit. */
+    /** Parses a radius and a distance unit. */
     static GeoArea circle(Command command, int at) {
         double radius = Score.parse(command.bytes(at), "ERR need numeric radius");
         if (radius < 0) {
@@ -30,7 +33,7 @@ record GeoArea(boolean isBox, double across, double along, double unit) {
         return new GeoArea(false, radius * unit, radius * unit, unit);
     }
 
-    /** Reads a width, a height and a unit. */
+    /** Parses a width, a height and a distance unit. */
     static GeoArea box(Command command, int at) {
         double width = Score.parse(command.bytes(at), "ERR need numeric width");
         double height = Score.parse(command.bytes(at + 1), "ERR need numeric height");
@@ -49,10 +52,10 @@ record GeoArea(boolean isBox, double across, double along, double unit) {
                 && point.distance(new GeoPoint(center.longitude(), point.latitude())) <= across;
     }
 
-    /** At most nine cells that cover it. */
+    /** Returns at most nine grid cells that cover the area. */
     List<GeoCell> cells(GeoPoint center) {
         double high = along / GeoPoint.EARTH_RADIUS / GeoPoint.RADIANS_PER_DEGREE;
-        // It spans the most degrees at the edge that is nearer to a pole.
+        // The area spans the most degrees of longitude at the edge that is nearer to a pole.
         double shrinking = StrictMath.cos((Math.abs(center.latitude()) + high) * GeoPoint.RADIANS_PER_DEGREE);
         double wide = across / GeoPoint.EARTH_RADIUS / shrinking / GeoPoint.RADIANS_PER_DEGREE;
         Edges edges = new Edges(
@@ -74,7 +77,7 @@ record GeoArea(boolean isBox, double across, double along, double unit) {
         return cells;
     }
 
-    /** The grid whose cells are somewhat larger than the area. They get narrow towards the poles. */
+    /** Returns the grid level whose cells are somewhat larger than the area. Cells get narrower toward the poles. */
     private int level(GeoPoint center) {
         double reach = isBox ? StrictMath.sqrt(across * across + along * along) : across;
         if (reach == 0) {
@@ -88,7 +91,7 @@ record GeoArea(boolean isBox, double across, double along, double unit) {
         return Math.max(1, Math.min(level, GeoCell.FINEST));
     }
 
-    /** Of the area, in degrees. */
+    /** The bounding box of the search area, in degrees. */
     private record Edges(double west, double east, double south, double north) {
         boolean reachBeyondNeighbors(GeoCell cell) {
             return west < cell.moved(-1, 0).west()
@@ -97,7 +100,7 @@ record GeoArea(boolean isBox, double across, double along, double unit) {
                     || north > cell.moved(0, 1).north();
         }
 
-        /** Whether the area may reach into a neighbor of a cell. */
+        /** Whether the search area may overlap the given neighbor of a cell. */
         boolean reach(GeoCell cell, int toEast, int toNorth) {
             boolean endsBefore = (toEast < 0 && west > cell.west())
                     || (toEast > 0 && east < cell.east())

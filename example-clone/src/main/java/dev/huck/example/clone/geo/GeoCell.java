@@ -1,22 +1,22 @@
 package dev.huck.example.clone.geo;
 
 /**
- * A cell of a grid over the map. The score of a place is the number of its cell in the finest grid: the bits of column and row in
- * turn. So the places in a cell of any grid are one range of scores.
+ * A cell of a geohash grid. The score of a location is the number of its cell in the finest grid, made by interleaving
+ * the bits of column and row. So the locations in a cell of any grid form one range of scores.
  *
- * @param column from the west
- * @param row from the south
- * @param level the grid has two to this power of columns, and as many rows
+ * @param column the column, counted from the west
+ * @param row the row, counted from the south
+ * @param level the precision: the grid has {@code 2^level} columns and as many rows
  */
 record GeoCell(long column, long row, int level) {
-    /** Its 52 bits fit into a score. */
+    /** The level of the finest grid, whose 52-bit cell numbers fit exactly into a {@code double} score. */
     static final int FINEST = 26;
 
     static GeoCell around(GeoPoint point, int level) {
         return around(point, level, GeoPoint.MOST_LATITUDE);
     }
 
-    /** The same in a grid that reaches to another latitude. */
+    /** Returns the cell that contains a point, in a grid that extends to the given latitude. */
     static GeoCell around(GeoPoint point, int level, double mostLatitude) {
         return new GeoCell(
                 line(point.longitude(), GeoPoint.MOST_LONGITUDE, level),
@@ -40,18 +40,21 @@ record GeoCell(long column, long row, int level) {
 
     long firstScore() {
         long number = 0;
-        for (int bit = 0; bit <= level; bit++) { // The eastern and northern edges of the map need one bit more.
+        for (int bit = 0; bit <= level; bit++) { // Points on the eastern and northern edges of the map need one more bit.
             number |= ((row >> bit) & 1) << (2 * bit) | ((column >> bit) & 1) << (2 * bit + 1);
         }
         return number << (2 * (FINEST - level));
     }
 
-    /** The first score after those of this cell. */
+    /** Returns the exclusive upper bound of the scores in this cell. */
     long endScore() {
         return firstScore() + (1L << (2 * (FINEST - level)));
     }
 
-    /** The cell this many columns to the east and rows to the north. Beyond an edge of the map is the opposite one. */
+    /**
+     * Returns the cell at an offset of columns to the east and rows to the north, wrapping around at the edges of the
+     * map.
+     */
     GeoCell moved(int east, int north) {
         long last = (1L << level) - 1;
         return new GeoCell(east == 0 ? column : (column + east) & last, north == 0 ? row : (row + north) & last, level);

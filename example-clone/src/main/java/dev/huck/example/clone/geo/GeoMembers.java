@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Commands for single places, which are members of a sorted set whose scores say where they are. */
+/**
+ * {@code GEOADD}, {@code GEOPOS}, {@code GEOHASH} and {@code GEODIST}. A location is a member of a sorted set whose
+ * score encodes its coordinates.
+ */
 public final class GeoMembers {
     private final Database database;
     private final SortedSets sets;

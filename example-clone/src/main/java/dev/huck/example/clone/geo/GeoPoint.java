@@ -10,24 +10,24 @@ import java.math.RoundingMode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A place on earth, which is taken for a sphere. Distances are calculated with {@link StrictMath}, whose results are the same on
- * every machine.
+ * A location on the earth, which is modelled as a sphere. Distances are calculated with {@link StrictMath}, whose
+ * results are the same on every computer.
  *
  * @param longitude in degrees
  * @param latitude in degrees
  */
 record GeoPoint(double longitude, double latitude) {
     static final double MOST_LONGITUDE = 180;
-    /** Where a Mercator map becomes a square. */
+    /** The latitude at which a Mercator map becomes a square. */
     static final double MOST_LATITUDE = 85.05112878;
-    /** In meters, as Redis has it. */
+    /** The radius of the earth in meters, with the value that Redis uses. */
     static final double EARTH_RADIUS = 6372797.560856;
 
     static final double RADIANS_PER_DEGREE = Math.PI / 180;
 
     private static final String GEOHASH_DIGITS = "0123456789bcdefghjkmnpqrstuvwxyz";
 
-    /** Reads two arguments. */
+    /** Parses a longitude and a latitude from two consecutive arguments. */
     static GeoPoint parse(Command command, int at) {
         double longitude = Score.parse(command.bytes(at));
         double latitude = Score.parse(command.bytes(at + 1));
@@ -43,19 +43,19 @@ record GeoPoint(double longitude, double latitude) {
         if (Double.isInfinite(number)) {
             return Score.text(number);
         }
-        String sign = text[0] == '-' ? "-" : ""; // C keeps it before a zero too.
+        String sign = text[0] == '-' ? "-" : ""; // C's {@code printf} prints the minus sign even if the number rounds to zero.
         return sign
                 + new BigDecimal(Math.abs(number))
                         .setScale(6, RoundingMode.HALF_EVEN)
                         .toPlainString();
     }
 
-    /** The place that a score stands for. */
+    /** Decodes a sorted set score into a location. */
     static GeoPoint of(double score) {
         return GeoCell.of((long) score).center();
     }
 
-    /** The place of a member; null if there is no such member. */
+    /** Returns the location of a member, or null if the member does not exist. */
     static @Nullable GeoPoint of(SortedMembers members, byte[] member) {
         Double score = members.score(member);
         return score == null ? null : of(score);
@@ -65,7 +65,10 @@ record GeoPoint(double longitude, double latitude) {
         return GeoCell.around(this, GeoCell.FINEST).firstScore();
     }
 
-    /** The standard geohash. Unlike the score it reaches to the poles; its last digit would need more bits than there are. */
+    /**
+     * Returns the standard geohash string, whose grid, unlike that of the score, extends to the poles. The last digit
+     * is always 0, because the score has too few bits for it.
+     */
     String geohash() {
         long bits = GeoCell.around(this, GeoCell.FINEST, 90).firstScore();
         StringBuilder text = new StringBuilder();
@@ -75,7 +78,7 @@ record GeoPoint(double longitude, double latitude) {
         return text.append('0').toString();
     }
 
-    /** In meters, by the haversine formula. */
+    /** Returns the distance to another point in meters, by the haversine formula. */
     double distance(GeoPoint other) {
         double across = StrictMath.sin((other.longitude * RADIANS_PER_DEGREE - longitude * RADIANS_PER_DEGREE) / 2);
         if (across == 0) {

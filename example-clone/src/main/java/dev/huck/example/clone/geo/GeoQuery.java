@@ -9,11 +9,11 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The arguments of {@code GEOSEARCH} and {@code GEORADIUS} and their like. They are read with the sorted set at hand, as which error
- * comes first depends on it.
+ * The parsed arguments of {@code GEOSEARCH}, {@code GEORADIUS} and their variants. Parsing needs the sorted set,
+ * because its content decides which error Redis reports first.
  */
 final class GeoQuery {
-    /** Null if the key does not exist: then nothing is found, wherever. */
+    /** The center of the search. Null if the key does not exist, in which case the result is empty. */
     @Nullable
     GeoPoint center;
 
@@ -23,13 +23,13 @@ final class GeoQuery {
     boolean withDistance;
     boolean withScore;
     boolean withPoint;
-    /** 1 for the nearest first, -1 for the farthest, 0 for no order. */
+    /** The sort order: 1 for nearest first, -1 for farthest first, 0 for unsorted. */
     int order;
-    /** The most results; 0 for all. */
+    /** The maximum number of results; 0 for no limit. */
     long count;
-    /** Whether the first that are found will do. */
+    /** Whether the search may stop at the first {@code count} matches ({@code ANY}). */
     boolean any;
-    /** The argument that names the key for the results; -1 if they are replied. */
+    /** The index of the destination key argument; -1 if the results go into the reply. */
     int destination = -1;
 
     boolean storesDistance;
@@ -54,17 +54,19 @@ final class GeoQuery {
         }
     }
 
-    /** The argument that names the sorted set. */
+    /** Returns the index of the argument that names the sorted set to search. */
     static int source(Command command) {
         return command.name().equals("geosearchstore") ? 1 : 0;
     }
 
-    /** Where a {@code GEORADIUS} or {@code GEORADIUSBYMEMBER} may name a key for its results. */
+    /**
+     * Returns the key specification for the optional destination key of {@code GEORADIUS} or {@code GEORADIUSBYMEMBER}.
+     */
     static KeySpec stored(String name, String keyword) {
         return KeySpec.after(keyword, name.equals("georadius") ? 6 : 5, 0, 0).access("OW", "update");
     }
 
-    /** Reads what has a fixed place, and returns the first option. */
+    /** Parses the positional arguments, and returns the index of the first option. */
     private int readBeginning() {
         if (isSearch) {
             destination = source(command) - 1;
@@ -88,7 +90,7 @@ final class GeoQuery {
         return point;
     }
 
-    /** Returns how many of the arguments that are left belong to the option. */
+    /** Parses one option, and returns the number of following arguments that belong to the option. */
     private int readOption(int at, int left) {
         String option = command.string(at).toLowerCase(Locale.ROOT);
         switch (option) {
@@ -119,7 +121,8 @@ final class GeoQuery {
                 && left >= 1
                 && !command.name().endsWith("_ro"));
         destination = at + 1;
-        // A user's rights were checked for the key after the first such word, and no other.
+        // The ACL check covered only the key after the first occurrence of this keyword, so any other destination is
+        // refused.
         need(Arrays.equals(stored(command.name(), option).places(command), new int[] {destination}));
         return 1;
     }
@@ -181,7 +184,7 @@ final class GeoQuery {
         }
     }
 
-    /** How many things are replied with each member. */
+    /** Returns the number of extra fields (distance, hash, coordinates) in the reply for each member. */
     int details() {
         return (withDistance ? 1 : 0) + (withScore ? 1 : 0) + (withPoint ? 1 : 0);
     }

@@ -19,19 +19,21 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** Commands that find the members in a circle or a box. */
+/** Commands that find the members of a geo index within a circle or a box. */
 public final class GeoSearch {
     private static final String WHERE = "FROMMEMBER member|FROMLONLAT longitude latitude";
     private static final String SIZE = "BYRADIUS radius unit|BYBOX width height unit";
     private static final String WHICH = "[COUNT count [ANY]] [ASC|DESC]";
     private static final String DETAILS = "[WITHCOORD] [WITHDIST] [WITHHASH]";
-    /** This many members are looked at together: a search for a few need not read a crowded cell to its end. */
+    /**
+     * Members are read in batches of this size, so that a search for a few members need not read all of a crowded cell.
+     */
     private static final int BATCH = 256;
 
     private final Database database;
     private final SortedSets sets;
 
-    /** A member that was found, and its distance in the client's unit. */
+    /** A member that matches the search, with its distance in the client's unit. */
     private record Found(Member member, GeoPoint point, double distance) {}
 
     public GeoSearch(Database database, SortedSets sets) {

@@ -5,13 +5,13 @@ import dev.huck.raft.api.CommandException;
 import java.math.BigDecimal;
 import java.util.Locale;
 
-/** Distances as clients give and get them. */
+/** Parses the distance units of geo commands, and formats distances for replies. */
 final class GeoUnit {
     static final String SYNTAX = "M|KM|FT|MI";
 
     private GeoUnit() {}
 
-    /** The meters in the unit that an argument names. */
+    /** Returns the length in meters of the unit that an argument names. */
     static double meters(Command command, int at) {
         return switch (command.string(at).toLowerCase(Locale.ROOT)) {
             case "m" -> 1;
@@ -22,7 +22,7 @@ final class GeoUnit {
         };
     }
 
-    /** With four decimals. */
+    /** Formats a distance with four decimals. */
     static String text(double distance) {
         return BigDecimal.valueOf((long) Math.rint(distance * 10_000), 4).toPlainString();
     }

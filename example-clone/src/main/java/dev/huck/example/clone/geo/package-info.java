@@ -1,2 +1,2 @@
-/** Commands for places, which are kept in sorted sets. */
+/** Geospatial commands, which store locations in sorted sets. */
 package dev.huck.example.clone.geo;

@@ -106,7 +106,7 @@ public final class Hashes {
         }
     }
 
-    /** Returns how many fields are new. */
+    /** Sets the fields of an {@code HSET} command, and returns the number of new fields. */
     private long set(WriteContext context, Command command) {
         byte[] key = command.bytes(0);
         Value old = database.find(context, key);

@@ -15,7 +15,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import java.util.Arrays;
 
-/** Commands that bring a value to another key. */
+/** {@code RENAME}, {@code RENAMENX} and {@code COPY}, which move or copy a value to another key. */
 public final class Copies {
     private final Database database;
     private final Queues queues;
@@ -84,9 +84,9 @@ public final class Copies {
     }
 
     /**
-     * Copies a value of the selected database to a key of any.
+     * Copies a value of the selected database to a key in any database.
      *
-     * @return false if that key exists, and may not be replaced
+     * @return false if the target key exists and may not be replaced
      */
     static boolean copy(
             WriteContext context, Database database, Queues queues, Value value, int to, byte[] key, boolean replaces) {

@@ -10,33 +10,34 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Where scans go on. A cursor is a number and can't hold a key, so it is the hash of the next one, and each node remembers the keys
- * of the cursors that it gave out last. Any other cursor, such as one of another node, is found by hashing all keys; if that key is
- * gone by now, the scan begins again. So it returns every key that was there all the time, as in Redis; and some of them twice, as
- * in Redis.
+ * Maps scan cursors to the keys at which scans resume. A cursor is a number and can't hold a key, so it is the hash of
+ * the next key, and each node caches the keys of its most recent cursors. An unknown cursor, such as a cursor from
+ * another node, is resolved by hashing all keys; if its key has been deleted, the scan restarts. So, as in Redis, a
+ * scan returns every key that existed throughout, and may return some keys twice.
  *
- * <p>In a script or transaction every node has to find the same, so there only the cursors count that it has got itself.
+ * <p>A script or transaction must get the same result on every node, so it uses only the cached cursors that it created
+ * itself.
  */
 final class Cursors {
     private static final int REMEMBERED = 10_000;
-    /** Some clients keep cursors as floating-point numbers. */
+    /** Cursors have only 48 bits because some clients store them as floating-point numbers. */
     private static final int BITS = 48;
 
     private static final byte[] BEGINNING = {};
 
-    /** Not replicated: it only saves time. */
+    /** The cursor cache of this node. The cache only saves time, so it is not replicated. */
     private final Map<Long, byte[]> ofNode = new LinkedHashMap<>();
 
-    /** Those of the write at {@link #index} and {@link #ordinal}. */
+    /** The cursors created by the write command at {@link #index} and {@link #ordinal}. */
     private final Map<Long, byte[]> ofWrite = new LinkedHashMap<>();
 
     private long index;
     private int ordinal;
 
-    /** Returns the cursor that leads to a key. */
+    /** Returns and caches the cursor that resumes a scan at the given key. */
     long remember(ReadContext context, byte[] key) {
         long cursor = cursor(key);
-        put(ofNode, cursor, key); // A client may go on outside of the write.
+        put(ofNode, cursor, key); // A client may continue the scan outside of the script or transaction.
         if (context instanceof WriteContext write) {
             put(of(write), cursor, key);
         }
@@ -65,9 +66,9 @@ final class Cursors {
     }
 
     /**
-     * The key from which a scan goes on.
+     * Returns the key at which a scan starts or resumes.
      *
-     * @param visit visits all keys that there are, in order, until its argument returns false
+     * @param visit passes all keys in order to a predicate, until the predicate returns false
      */
     byte[] next(ReadContext context, ScanOptions options, Consumer<Predicate<byte[]>> visit) {
         byte[] from = options.cursor() == 0 ? BEGINNING : find(context, options.cursor(), visit);

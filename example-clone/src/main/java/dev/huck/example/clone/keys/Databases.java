@@ -15,7 +15,10 @@ import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 
-/** Commands for more than one database, and for the settings that they all have. */
+/**
+ * {@code MOVE} and {@code SWAPDB}, which involve two databases, and the internal command that changes the replicated
+ * settings.
+ */
 public final class Databases {
     private final Database database;
     private final Queues queues;
@@ -29,7 +32,7 @@ public final class Databases {
         table.group("generic", "@keyspace");
         table.write(
                 "move", arity(2), this::move, spec -> spec.keys(KeySpec.at(1).access("RW", "access", "update"))
-                        .flags("denyoom", "fast") // Unlike Redis, it copies the elements of a large collection.
+                        .flags("denyoom", "fast") // Unlike in Redis, MOVE needs memory, because it copies the elements of a large collection.
                         .check(command -> Arguments.database(command, 1))
                         .help("Moves a key to another database, unless that has one of this name.", "key", "db"));
         table.group("server", "@keyspace");

@@ -16,9 +16,9 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import java.util.Locale;
 
-/** Commands that say when a key expires, and ask for it. */
+/** Commands that set, remove and query the expiry time of a key. */
 public final class Expiry {
-    /** Instead of the time of a key that does not exist. */
+    /** The reply of {@code TTL} and its variants for a key that does not exist. */
     private static final long MISSING = -2;
 
     private final Database database;
@@ -27,7 +27,7 @@ public final class Expiry {
         this.database = database;
     }
 
-    /** What a command returns of a deadline. */
+    /** Converts a key's deadline to the number that {@code TTL} or one of its variants replies. */
     private interface Answer {
         long of(long deadline, ReadContext context);
     }
@@ -94,7 +94,9 @@ public final class Expiry {
         time.deadline(expire.integer(1), 0, expire.name());
     }
 
-    /** Options that may be combined, as far as that makes sense. */
+    /**
+     * The {@code NX}, {@code XX}, {@code GT} and {@code LT} options of {@code EXPIRE}, some of which may be combined.
+     */
     private record Conditions(boolean nx, boolean xx, boolean gt, boolean lt) {
         static Conditions of(Command command) {
             boolean[] given = new boolean[4];
@@ -117,7 +119,7 @@ public final class Expiry {
             return conditions;
         }
 
-        /** No deadline counts as one that never comes. */
+        /** Whether the options allow the new deadline. A key without a TTL is treated as expiring infinitely late. */
         boolean allow(long deadline, long old) {
             if (old == Deadlines.NONE) {
                 return !xx && !gt;

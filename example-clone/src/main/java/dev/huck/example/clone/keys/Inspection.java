@@ -17,9 +17,12 @@ import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 
-/** {@code OBJECT}, which tools ask for each key. The names are those that Redis would use for such a value. */
+/**
+ * The {@code OBJECT} subcommands, which inspection tools send for each key. {@code OBJECT ENCODING} reports the
+ * encoding that Redis would use for the value.
+ */
 public final class Inspection {
-    /** The longest string that Redis keeps with its object. */
+    /** The maximum length of a string for which Redis uses the {@code embstr} encoding. */
     private static final int EMBEDDED = 44;
 
     private static final String SWITCHING =
@@ -47,7 +50,7 @@ public final class Inspection {
         add(table, "refcount", "Returns 1.", (context, key, value, reply) -> reply.integer(1));
     }
 
-    /** Answers for a key that exists. */
+    /** Writes the reply of an {@code OBJECT} subcommand for an existing key. */
     private interface Answer {
         void write(ReadContext context, byte[] key, Value value, Reply reply);
     }
@@ -112,7 +115,10 @@ public final class Inspection {
         }
     }
 
-    /** Whether there are at most this many fields, and neither they nor their values are long. */
+    /**
+     * Whether the collection has at most the given number of fields, and all its fields and values are short enough for
+     * a listpack.
+     */
     private boolean isShort(byte[] content, int most) {
         return isAll(
                 content,

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** How Redis calls what a command does to keys. Most events have the command's name; here is what differs. */
+/**
+ * Maps the key changes of a command to the keyspace event names of Redis. Most events are named after their command,
+ * and this class lists the exceptions.
+ */
 public final class KeyEvents implements Notifications.Events {
     private static final Map<String, String> NAMES = Map.ofEntries(
             Map.entry("setex", "set"),
@@ -45,7 +48,10 @@ public final class KeyEvents implements Notifications.Events {
             Map.entry("georadius", "georadiusstore"),
             Map.entry("georadiusbymember", "georadiusstore"));
 
-    /** These take elements away. If none is left, the key's end is an event of its own; for other commands it is the only one. */
+    /**
+     * Events that remove elements. If the collection becomes empty, a {@code del} event follows such an event; for
+     * other commands {@code del} is the only event.
+     */
     private static final Set<String> REMOVE = Set.of(
             "lpop",
             "rpop",
@@ -66,9 +72,9 @@ public final class KeyEvents implements Notifications.Events {
 
     private final Command command;
     private final Notifications.Sink sink;
-    /** What {@link #MOVE} takes from a list: Redis tells that last. */
+    /** The pop events of the commands in {@link #MOVE}, deferred because Redis sends them after the push event. */
     private final List<Runnable> taken = new ArrayList<>();
-    /** A key that gets another name. Redis tells that after it has told that there is a new one. */
+    /** The {@code rename_from} event, deferred because Redis sends it after the {@code new} event of the target key. */
     private @Nullable Runnable renamed;
 
     public KeyEvents(Command command, Notifications.Sink sink) {
@@ -81,7 +87,7 @@ public final class KeyEvents implements Notifications.Events {
         if (before == null && after == null) {
             return;
         }
-        // These two remove what is there first.
+        // COPY and RENAME delete an existing target first, so the target always counts as a new key.
         boolean replaces = command.name().equals("copy")
                 || (command.name().equals("rename") && Arrays.equals(key, command.bytes(1)));
         if (before == null || replaces) {

@@ -19,7 +19,7 @@ import dev.huck.raft.api.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Commands for keys of any type. */
+/** Commands for keys of any type, such as {@code DEL}, {@code EXISTS}, {@code KEYS} and {@code FLUSHALL}. */
 public final class Keyspace {
     private final Database database;
     private final Redelivery redelivery;
@@ -68,7 +68,7 @@ public final class Keyspace {
                 .help("Deletes the keys of the selected database.", "[ASYNC|SYNC]"));
     }
 
-    /** ASYNC and SYNC are accepted and do the same. */
+    /** Validates the options of a flush. {@code ASYNC} and {@code SYNC} are both accepted and behave the same. */
     private static void refuseOptions(Command flush) {
         boolean known = flush.count() == 1 && (flush.is(0, "async") || flush.is(0, "sync"));
         if (flush.count() > 0 && !known) {
@@ -100,7 +100,8 @@ public final class Keyspace {
     private void keys(ReadContext context, Command command, Reply reply) {
         KeyPattern pattern = new KeyPattern(command.bytes(0));
         List<byte[]> found = new ArrayList<>();
-        // The first release had no limit, and no transactions or scripts, in which every node would run out of memory.
+        // Only a transaction or script limits the memory of KEYS, because there every node would run out of memory. A
+        // plain KEYS had no limit in the first release.
         Room.Tally tally = (context instanceof WriteContext ? database.room() : Room.UNLIMITED).tally();
         database.visit(context, pattern.first(), (key, kind) -> {
             if (pattern.matches(key)) {

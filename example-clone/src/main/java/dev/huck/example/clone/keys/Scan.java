@@ -14,7 +14,7 @@ import dev.huck.raft.api.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** {@code SCAN}, which goes through the keys in their order, and its like for hashes, sets and sorted sets. */
+/** {@code SCAN}, which iterates over the keys in sorted order, and {@code HSCAN}, {@code SSCAN} and {@code ZSCAN}. */
 public final class Scan {
     private static final String[] OPTIONS = {"cursor", "[MATCH pattern]", "[COUNT count]", "[TYPE type]"};
     private static final byte[] BEGINNING = {};
@@ -46,7 +46,7 @@ public final class Scan {
                 name, atLeast(2), (context, command, reply) -> scan(context, command, reply, kind), spec -> spec.keys(
                                 KeySpec.at(1).access("RO", "access"))
                         .check(command ->
-                                ScanOptions.cursor(command, 1)) // The rest does not matter if there is nothing.
+                                ScanOptions.cursor(command, 1)) // Only the cursor is checked here, because the other options are ignored if the key does not exist.
                         .help(help, "key", OPTIONS[0], OPTIONS[1], OPTIONS[2]));
     }
 
@@ -67,7 +67,7 @@ public final class Scan {
         page.write(context, reply, cursors);
     }
 
-    /** As in Redis, small collections are returned as a whole. */
+    /** Scans the elements of one collection. As in Redis, a small collection is returned in a single page. */
     private void scan(ReadContext context, Command command, Reply reply, Value.Kind kind) {
         Value value = database.find(context, command.bytes(0));
         Fields fields = database.fields(value, kind);

@@ -8,20 +8,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client wants from {@code SCAN} or one of its like.
+ * The parsed arguments of {@code SCAN}, {@code HSCAN}, {@code SSCAN} or {@code ZSCAN}.
  *
- * @param cursor where to go on; 0 for the beginning
- * @param pattern of the keys, fields or members
- * @param count how many to look at
- * @param type of the values; null for any
+ * @param cursor the position at which the scan resumes; 0 to start a scan
+ * @param pattern the pattern that keys, fields or members must match
+ * @param count the number of keys or elements to examine
+ * @param type the data type that keys must have; null for any type
  */
 record ScanOptions(long cursor, KeyPattern pattern, long count, @Nullable String type) {
     private static final Pattern CURSOR = Pattern.compile("|[+-]?\\d+");
 
     /**
-     * Reads the arguments.
+     * Parses the arguments of a scan command.
      *
-     * @param at which of them is the cursor
+     * @param at the index of the cursor argument
      */
     static ScanOptions of(Command scan, int at) {
         long cursor = cursor(scan, at);
@@ -43,7 +43,7 @@ record ScanOptions(long cursor, KeyPattern pattern, long count, @Nullable String
         return new ScanOptions(cursor, pattern, count, type);
     }
 
-    /** As C reads a number; what is not a cursor of ours leads to the beginning. */
+    /** Parses a cursor as C's {@code strtoul} does. A number that is not a known cursor restarts the scan. */
     static long cursor(Command scan, int at) {
         String text = scan.string(at);
         try {
@@ -51,12 +51,12 @@ record ScanOptions(long cursor, KeyPattern pattern, long count, @Nullable String
                 return text.isEmpty() ? 0 : Long.parseUnsignedLong(text.replaceFirst("^-", ""));
             }
         } catch (NumberFormatException e) {
-            // It is too large.
+            // The cursor does not fit into 64 bits.
         }
         throw new CommandException("ERR invalid cursor");
     }
 
-    /** The same for everything at once. */
+    /** Returns a copy of these options that scans the whole collection in one page. */
     ScanOptions forAll() {
         return new ScanOptions(0, pattern, Long.MAX_VALUE, type);
     }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What a single {@code SCAN}, or one of its like, returns. */
+/** Collects the results of a single call of {@code SCAN} or one of its variants. */
 final class ScanPage {
     private final ScanOptions options;
     private final List<byte[]> found = new ArrayList<>();
@@ -21,7 +21,10 @@ final class ScanPage {
         left = options.count();
     }
 
-    /** Whether the page goes on with this key; else the next one begins with it, or there is none. */
+    /**
+     * Whether this key still belongs to the page. If not, either the next page starts at the key or the scan is
+     * complete.
+     */
     boolean reaches(byte[] key) {
         if (options.pattern().isBehind(key)) {
             return false;

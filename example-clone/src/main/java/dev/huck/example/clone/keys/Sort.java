@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** {@code SORT}: the elements of a collection in the order of their values, or of those of other keys. */
+/** {@code SORT}, which orders the elements of a collection by their own values or by the values of other keys. */
 public final class Sort {
     private static final String[] SYNTAX = {
         "key",
@@ -41,7 +41,10 @@ public final class Sort {
         "[ALPHA]",
         "[STORE destination]"
     };
-    /** Patterns of keys that only the elements complete; a user needs the right to read any key. */
+    /**
+     * The key specifications of {@code BY} and {@code GET}. These keys depend on the elements, so the user needs
+     * permission to read all keys.
+     */
     private static final KeySpec[] OTHERS = {
         KeySpec.after("BY", 2, 0, 0).access("RO", "access", "not_key", "incomplete"),
         KeySpec.after("GET", 2, 0, 0).access("RO", "access", "not_key", "incomplete")
@@ -78,7 +81,7 @@ public final class Sort {
                         Arrays.copyOf(SYNTAX, SYNTAX.length - 1)));
     }
 
-    /** The last of options that contradict each other counts. */
+    /** The parsed options of {@code SORT}. Of conflicting options, the last one wins. */
     private static final class Options {
         private boolean descends;
         private boolean isText;
@@ -114,7 +117,7 @@ public final class Sort {
             return options;
         }
 
-        /** Whether the elements stay in the order in which they are kept: all would have the same weight. */
+        /** Whether sorting is skipped, because the {@code BY} pattern gives all elements the same weight. */
         boolean keepsOrder() {
             return by != null && !by.names();
         }
@@ -127,9 +130,9 @@ public final class Sort {
     }
 
     /**
-     * An element, and what it is sorted by.
+     * An element with its sort key.
      *
-     * @param text null if another key should have it and does not exist
+     * @param text the sort key as text; null if the {@code BY} key does not exist
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Item(byte[] element, byte @Nullable [] text, double number) {
@@ -149,7 +152,7 @@ public final class Sort {
     private void sort(WriteContext context, Command command, Reply reply) {
         Options options = Options.of(command, true);
         List<byte[]> sorted = sorted(context, command.bytes(0), options);
-        // The reply counts too, as in a session every node keeps it.
+        // The reply counts toward the memory limit too, because every node caches the reply for a client session.
         Room.Tally tally = database.room().tally();
         List<byte @Nullable []> found = new ArrayList<>();
         sorted.forEach(element -> results(context, element, options, result -> {
@@ -175,7 +178,7 @@ public final class Sort {
         reply.integer(size);
     }
 
-    /** Passes on what is returned for an element. */
+    /** Passes on the results for one element: the values of the {@code GET} patterns, or else the element itself. */
     private void results(ReadContext context, byte[] element, Options options, Consumer<byte @Nullable []> results) {
         options.get.forEach(pattern -> results.accept(pattern.find(database, context, element)));
         if (options.get.isEmpty()) {
@@ -205,7 +208,7 @@ public final class Sort {
         return options.limited(items).stream().map(Item::element).toList();
     }
 
-    /** The elements of a collection, in the order in which it keeps them. */
+    /** Returns the elements of a collection in their stored order. */
     private List<byte[]> elements(Value value) {
         return switch (value.kind()) {
             case LIST -> database.list(value).elements(Range.ALL);
@@ -227,7 +230,10 @@ public final class Sort {
         return members;
     }
 
-    /** As C reads a number: spaces may come first, a zero byte ends it, and an empty text is 0. */
+    /**
+     * Parses a number as C's {@code strtod} does: leading spaces are skipped, a zero byte ends the number, and an empty
+     * string is 0.
+     */
     private static double number(byte[] bytes) {
         String text = new String(bytes, StandardCharsets.ISO_8859_1);
         int end = text.indexOf(0);
@@ -236,6 +242,6 @@ public final class Sort {
         if (Double.isNaN(value)) {
             throw new CommandException("ERR One or more scores can't be converted into double");
         }
-        return value + 0.0; // Minus zero becomes zero.
+        return value + 0.0; // Adding 0.0 turns negative zero into zero.
     }
 }

@@ -8,14 +8,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names something that belongs to an element: the key that has it instead of the first {@code *}, or after that the field of a
- * hash ({@code user:*->name}); {@code #} is the element itself.
+ * A {@code BY} or {@code GET} pattern of {@code SORT}. The element replaces the first {@code *} to form a key name,
+ * optionally followed by a hash field ({@code user:*->name}). The pattern {@code #} stands for the element itself.
  */
 final class SortPattern {
     private final byte[] pattern;
-    /** Where the element goes; -1 for nowhere. */
+    /** The index of the {@code *} that the element replaces; -1 if the pattern has no star. */
     private final int star;
-    /** Where the key's name ends. */
+    /** The index at which the key name ends in the pattern. */
     private final int end;
 
     SortPattern(byte[] pattern) {
@@ -37,12 +37,12 @@ final class SortPattern {
         return -1;
     }
 
-    /** Whether it names another key for each element. */
+    /** Whether the pattern contains a star, and so names a different key for each element. */
     boolean names() {
         return star >= 0;
     }
 
-    /** What it names for an element; null if that does not exist. */
+    /** Looks up the value that the pattern names for an element. Returns null if the key or field does not exist. */
     byte @Nullable [] find(Database database, ReadContext context, byte[] element) {
         if (pattern.length == 1 && pattern[0] == '#') {
             return element;

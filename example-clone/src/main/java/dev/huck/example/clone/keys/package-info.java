@@ -1,2 +1,2 @@
-/** Commands for keys of any type and for databases, and the names of their events. */
+/** Commands for keys of any type and for whole databases, and the names of keyspace events. */
 package dev.huck.example.clone.keys;

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** Commands that take an element from one of several lists, or move it to another, and may wait for one. */
+/** Commands that pop from one of several lists or move an element between lists, including the blocking variants. */
 public final class ListMoves {
     private static final Value.Kind KIND = Value.Kind.LIST;
 
@@ -53,7 +53,7 @@ public final class ListMoves {
         });
     }
 
-    /** Which element is moved to which end. */
+    /** The end of the source list to pop from, and the end of the destination list to push to. */
     private record Move(boolean fromLeft, boolean toLeft) {
         static Move of(Command lmove) {
             return new Move(isLeft(lmove, 2), isLeft(lmove, 3));
@@ -170,7 +170,7 @@ public final class ListMoves {
         }
     }
 
-    /** Moves an element of a value to the command's second key. */
+    /** Moves an element from the source list to the list at the command's second key. */
     private byte[] move(WriteContext context, Command command, Value value, Move move) {
         byte[] from = command.bytes(0);
         byte[] to = command.bytes(1);

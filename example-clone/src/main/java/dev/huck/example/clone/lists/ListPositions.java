@@ -17,7 +17,9 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import java.util.List;
 
-/** Commands for single elements in the middle of a list. */
+/**
+ * {@code LINDEX}, {@code LPOS}, {@code LSET} and {@code LINSERT}, which work on a single element anywhere in a list.
+ */
 public final class ListPositions {
     private final Database database;
     private final Lists lists;

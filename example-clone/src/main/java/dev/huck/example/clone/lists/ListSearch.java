@@ -9,16 +9,19 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
-/** Looks for an element of a list, as {@code LPOS} does. */
+/** Searches a list for an element, with the options of {@code LPOS}. */
 final class ListSearch {
     private static final int FIRST_STEP = 1_000;
 
     private final byte[] element;
-    /** How many to leave out, and one more. Negative from the end. */
+    /**
+     * The {@code RANK} option: the number of the first match to return, counted from 1. A negative rank searches from
+     * the tail.
+     */
     private long rank = 1;
-    /** How many to find; 0 for all; negative for the first one. */
+    /** The {@code COUNT} option: the number of matches to return, 0 for all, or negative if the option is absent. */
     private long count = -1;
-    /** How many elements to look at; 0 for all. */
+    /** The {@code MAXLEN} option: the maximum number of elements to compare; 0 for no limit. */
     private long most;
 
     private ListSearch(byte[] element) {
@@ -79,14 +82,14 @@ final class ListSearch {
         return count >= 0;
     }
 
-    /** Where the element is, in the order in which it was found. */
+    /** Returns the indexes of the matching elements, in search order. */
     List<Long> in(ListValue list) {
         long size = most == 0 ? list.size() : Math.min(most, list.size());
         long wanted = count < 0 ? 1 : count == 0 ? Long.MAX_VALUE : count;
         long skipped = Math.abs(rank) - 1;
         List<Long> found = new ArrayList<>();
         long seen = 0;
-        // Each step is as long as all before it, so that finding its beginning never takes most of the time.
+        // The search windows grow exponentially, so that seeking to the start of a window never dominates the time.
         for (long step = FIRST_STEP; seen < size && found.size() - skipped < wanted; step += seen) {
             long length = Math.min(step, size - seen);
             List<Long> more = in(list, rank > 0 ? seen : list.size() - seen - length, length);

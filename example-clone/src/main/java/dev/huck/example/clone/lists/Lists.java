@@ -20,7 +20,7 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Commands for a single list. */
+/** The non-blocking commands that push to, pop from, read or trim a single list. */
 public final class Lists {
     private final Database database;
     private final Queues queues;
@@ -78,7 +78,7 @@ public final class Lists {
         command.integer(2);
     }
 
-    /** How many elements a client wants; -1 if it does not say. */
+    /** Parses the count argument of a pop. Returns -1 if the argument is absent. */
     private static long count(Command pop) {
         if (pop.count() > 2) {
             throw CommandException.wrongNumberOfArguments(pop);
@@ -108,9 +108,9 @@ public final class Lists {
     }
 
     /**
-     * Stores a list after a change.
+     * Stores a changed list, or deletes its key if the list is empty.
      *
-     * @param old null if there was none
+     * @param old the previous value of the key; null if the key did not exist
      */
     void store(WriteContext context, byte[] key, @Nullable Value old, ListValue list) {
         if (list.size() == 0) {
@@ -140,7 +140,7 @@ public final class Lists {
         }
     }
 
-    /** Removes elements, and returns them as if they had been removed one by one. */
+    /** Pops elements from one end of a list, and returns them in the order of popping. */
     List<byte[]> take(WriteContext context, byte[] key, Value value, boolean atLeft, long count) {
         ListValue list = database.list(value);
         long taken = Math.min(count, list.size());
@@ -181,7 +181,7 @@ public final class Lists {
         }
         ListValue list = database.list(value);
         long count = command.integer(1);
-        // The least number has no positive counterpart, but no list is that long.
+        // Long.MIN_VALUE has no absolute value, but no list is that long, so it means all occurrences.
         long removed = list.remove(command.bytes(2), count == Long.MIN_VALUE ? 0 : Math.abs(count), count >= 0);
         if (removed > 0) {
             store(context, key, value, list);

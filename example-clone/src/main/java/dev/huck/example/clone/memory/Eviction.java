@@ -22,22 +22,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the data within {@code maxmemory}: removes keys before a write, or refuses it. Sizes, uses and random numbers are the same on
- * every node, so all remove the same keys.
+ * Keeps the data within {@code maxmemory} by evicting keys before a write, or by refusing the write. Sizes, access
+ * statistics and random numbers are the same on every node, so all nodes evict the same keys.
  */
 public final class Eviction {
     private static final String FULL = "OOM command not allowed when used memory > 'maxmemory'.";
 
     private final Database database;
     private CommandTable commands = CommandTable.EMPTY;
-    /** Whether a write is running, of which others may be parts. */
+    /** Whether a write command is running, inside which further commands of a script or transaction may run. */
     private boolean isInWrite;
-    /** Whether there was no room for that one, and it has changed nothing yet: a script is not stopped halfway. */
+    /**
+     * Whether memory was full when the running write started and the write has changed nothing yet. A script that has
+     * already written is not stopped halfway.
+     */
     private boolean refuses;
 
     private long evicted;
 
-    /** A key that may be removed. */
+    /** A key that may be evicted. */
     private record Candidate(int database, byte[] key) {}
 
     public Eviction(Database database) {
@@ -51,12 +54,12 @@ public final class Eviction {
                 .help("Notes the keys that a node's clients have read; not for clients.", "db key count ..."));
     }
 
-    /** Sets the commands whose flags say what needs memory. */
+    /** Sets the command table, whose {@code denyoom} flags mark the commands that need memory. */
     public void consistOf(CommandTable table) {
         commands = table;
     }
 
-    /** A handler that first makes room. */
+    /** Wraps a write handler so that keys are evicted first if the data exceeds {@code maxmemory}. */
     public WriteHandler around(WriteHandler handler) {
         return (context, command, reply) -> {
             if (database.settings().maxMemory() == 0 || context.hasWaited()) {
@@ -83,7 +86,10 @@ public final class Eviction {
         };
     }
 
-    /** What a command has signalled or published is dropped if it waits. So a tick makes room for such a one. */
+    /**
+     * Whether the command may block. The signals and messages of a command that blocks are dropped, so a tick evicts
+     * keys on its behalf.
+     */
     private boolean mayWait(Command command) {
         CommandSpec spec = commands.spec(command);
         return spec != null && spec.flags().contains("blocking");
@@ -98,9 +104,10 @@ public final class Eviction {
     }
 
     /**
-     * Decides about a transaction before it begins. Its scripts are decided about when their turn comes.
+     * Checks before a transaction starts that there is memory for it. Each script in the transaction is checked when
+     * that script runs.
      *
-     * @throws CommandException if memory is full, and one of its commands needs some
+     * @throws CommandException if memory is full and a command of the transaction needs memory
      */
     public void admitTransaction(List<Command> parts) {
         if (refuses && parts.stream().map(commands::spec).anyMatch(Eviction::needsMemory)) {
@@ -113,9 +120,9 @@ public final class Eviction {
     }
 
     /**
-     * Decides before it begins about a function, or a script that declares flags.
+     * Checks that there is memory for a function, or for a script that declares flags, before it starts.
      *
-     * @throws CommandException if memory is full, and it may write without saying that it does so even then
+     * @throws CommandException if memory is full and the script may write but lacks the flag {@code allow-oom}
      */
     public void admitScript(boolean mayWrite, boolean writesWhenFull) {
         if (refuses && mayWrite) {
@@ -131,12 +138,15 @@ public final class Eviction {
         return limit != 0 && database.weight() > limit;
     }
 
-    /** Whether {@link #evict} has something to do. */
+    /** Whether the data exceeds {@code maxmemory} and {@link #evict} has a key to remove. */
     public boolean isDue() {
         return isOver() && candidates() > 0;
     }
 
-    /** Removes keys while the data is over the limit, but only a batch, so that other clients do not notice the wait. */
+    /**
+     * Evicts keys while the data exceeds the limit, but at most one batch, so that other clients are not delayed
+     * noticeably.
+     */
     public void evict(WriteContext context) {
         int selected = database.selected();
         for (int left = Database.TOGETHER; left > 0 && isDue(); left--) {
@@ -219,7 +229,7 @@ public final class Eviction {
         return new Candidate(first, database.open(first).deadlines.nth(0));
     }
 
-    /** How many keys were removed since this node has its data. */
+    /** Returns the number of keys evicted since this node started or restored a snapshot. */
     public long evicted() {
         return evicted;
     }

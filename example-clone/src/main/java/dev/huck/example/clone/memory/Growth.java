@@ -7,9 +7,9 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.WriteHandler;
 
 /**
- * Limits how much one script or transaction adds to the data. The heap is only looked at before an entry is proposed, and an entry that
- * does not fit would end every node, again at each restart. The weight of the data is the same on all nodes, so all stop at the same
- * command.
+ * Limits how much data one script or transaction may add. The engine checks the heap only before an entry is proposed,
+ * and an entry that exhausts the heap would crash every node, again on each restart. The estimated data size is the
+ * same on all nodes, so all nodes stop at the same command.
  */
 public final class Growth {
     private static final long MOST_BYTES = 256 << 20;
@@ -19,24 +19,30 @@ public final class Growth {
     private CommandTable commands = CommandTable.EMPTY;
     private boolean isInWrite;
     private boolean isLimited;
-    /** The weight before the first part of the write. Weighing ends the batching of writes, so those without parts do without. */
+    /**
+     * The data size before the first nested command. Measuring flushes the buffered tree writes, so simple commands
+     * skip the measurement.
+     */
     private long before;
 
     public Growth(Database database) {
         this.database = database;
     }
 
-    /** Sets the commands whose flags say what needs memory. */
+    /** Sets the command table, whose {@code denyoom} flags mark the commands that need memory. */
     public void consistOf(CommandTable table) {
         commands = table;
     }
 
-    /** A handler that is refused as a part of a write that has added too much, if it needs memory. */
+    /**
+     * Wraps a write handler so that a command which needs memory is refused once its script or transaction has added
+     * too much data.
+     */
     public WriteHandler around(WriteHandler handler) {
         return (context, command, reply) -> {
             boolean isPart = isInWrite;
             if (!isPart) {
-                isLimited = !command.name().equals("import"); // A copy has to take what its source took.
+                isLimited = !command.name().equals("import"); // An import has no limit, because it must accept everything that the source server accepted.
                 before = NOT_WEIGHED;
             } else if (isLimited) {
                 admit(command);

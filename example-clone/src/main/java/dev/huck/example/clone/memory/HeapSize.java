@@ -12,15 +12,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the size of this node's heap to the log, for {@link Room}, if the log has another. A larger size is replaced at
- * once and a smaller one once a minute, so that unequal nodes do not keep overwriting each other. It waits for a client's
- * write to do so: a node that has never taken one can still be added to another cluster. Any thread that routes commands.
+ * Proposes this node's heap size as a replicated setting, for {@link Room}, if the replicated size differs. A larger
+ * replicated size is lowered immediately, but a smaller size is raised only once a minute, so that nodes with different
+ * heaps do not keep overwriting each other. The proposal waits for a client's write, because a node that has never
+ * accepted a write can still be added to another cluster. May be called by any thread that routes commands.
  */
 public final class HeapSize {
-    /** Instead of a size: nothing is written. */
+    /** The heap size that means "unknown". An unknown size is never proposed. */
     public static final long UNKNOWN = 0;
 
-    /** The write may be on its way, or lost. */
+    /** The minimum time between two proposals, since the previous proposal may be still in flight or lost. */
     private static final long AGAIN_NANOS = Duration.ofMillis(100).toNanos();
 
     private static final long RAISE_NANOS = Duration.ofMinutes(1).toNanos();
@@ -40,10 +41,13 @@ public final class HeapSize {
         this.sentAt = nanoTime.getAsLong() - RAISE_NANOS;
     }
 
-    /** A command is routed. */
+    /**
+     * Called when a command is routed. Proposes the heap size if the command is a write and the replicated size
+     * differs.
+     */
     public void before(Caller caller, Command command) {
         long logged = database.settings().heapSize();
-        // Machines of the same kind seldom have exactly the same memory.
+        // Small differences are ignored, because servers of the same model seldom have exactly the same memory.
         boolean differs = Math.abs(logged - bytes) > bytes / 8;
         if (!differs || bytes == UNKNOWN || caller == Caller.NONE || !goesToLog(commands.spec(command))) {
             return;

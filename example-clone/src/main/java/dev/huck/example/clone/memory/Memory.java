@@ -11,7 +11,7 @@ import dev.huck.raft.api.KeySpec;
 import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 
-/** {@code MEMORY USAGE}; the node answers the rest of {@code MEMORY}. */
+/** {@code MEMORY USAGE}. The engine implements the other subcommands of {@code MEMORY}. */
 public final class Memory {
     private final Database database;
 
@@ -27,7 +27,7 @@ public final class Memory {
                 .help("Returns roughly how many bytes a key and its value take.", "key", "[SAMPLES count]"));
     }
 
-    /** All elements are counted, however many samples are wanted. */
+    /** Validates the {@code SAMPLES} option, which has no effect because all elements are counted. */
     private static void checkSamples(Command command) {
         if (command.count() > 2 && (command.count() == 3 || !command.is(2, "samples") || command.integer(3) < 0)) {
             throw CommandException.syntax();

@@ -1,2 +1,4 @@
-/** How much memory the data takes, and which keys go when that is too much. */
+/**
+ * Memory limits: eviction at {@code maxmemory}, the growth limit of scripts and transactions, and {@code MEMORY USAGE}.
+ */
 package dev.huck.example.clone.memory;

@@ -9,22 +9,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands on their way from the thread that reads them to the one that sends them. Those that arrive while it sends make the next
- * batches, and the reader waits when these are full.
+ * A bounded queue of command batches between the thread that reads the source and the thread that sends to the cluster.
+ * Commands that arrive during a send form the next batches, and the reader blocks while the queue is full.
  */
 final class Batches {
-    /** A batch is applied at once, so this bounds how long it keeps the nodes from other work. */
+    /**
+     * The size at which a batch is closed. A batch is applied atomically, so this size bounds how long the batch delays
+     * other work on the nodes.
+     */
     static final int FULL = 128 << 10;
 
     private static final int MOST_WAITING = 8 * FULL;
 
-    /** A command and its database. */
+    /** A command with the number of the database in which it runs. */
     record Addressed(int database, Command command) {}
 
     /**
-     * Commands as the log has them.
+     * A batch of commands in the encoding of the Raft log.
      *
-     * @param position where the source is after them; null in the middle of a dump
+     * @param position the replication position of the source after these commands; null in the middle of a dump
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Batch(byte[] commands, @Nullable Position position) {}
@@ -39,7 +42,10 @@ final class Batches {
     private boolean isComplete;
     private @Nullable Failure failure;
 
-    /** Adds commands that stay together in one batch. There may be none, if only the position moves. */
+    /**
+     * Adds commands that must stay together in one batch. The list may be empty if only the replication position
+     * advances.
+     */
     synchronized void add(List<Addressed> commands, @Nullable Position after) throws InterruptedIOException {
         try {
             while (waiting >= MOST_WAITING) {
@@ -76,7 +82,7 @@ final class Batches {
         isOpen = false;
     }
 
-    /** Nothing more comes, because all is read or for a reason. */
+    /** Marks the end of the input, either because everything was read or because the reader failed. */
     synchronized void end(@Nullable Failure reason) {
         isComplete = true;
         failure = reason;
@@ -84,12 +90,12 @@ final class Batches {
     }
 
     /**
-     * Takes all that waits.
+     * Removes and returns all queued batches, waiting up to the given time for the first batch.
      *
-     * @return nothing if nothing has come in this time; null after the last
-     * @throws Failure after the last, if the reader has failed
+     * @return an empty list on timeout; null after the last batch
+     * @throws Failure after the last batch, if the reader has failed
      */
-    @SuppressWarnings("WaitNotInLoop") // waking early does no harm
+    @SuppressWarnings("WaitNotInLoop") // a spurious wakeup is harmless
     synchronized @Nullable List<Batch> take(long millis) throws InterruptedException {
         if (!isOpen && full.isEmpty()) {
             if (failure != null) {
@@ -109,12 +115,12 @@ final class Batches {
         return taken;
     }
 
-    /** Reads something, and adds it. */
+    /** Reads commands from a source and adds them to the queue. */
     interface Reader {
         void read() throws Exception;
     }
 
-    /** Lets a thread of its own fill them. */
+    /** Starts a thread that fills the queue from the given producer. */
     void fill(Reader reader) {
         Thread thread = new Thread(
                 () -> {

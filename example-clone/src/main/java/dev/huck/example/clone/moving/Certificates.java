@@ -16,10 +16,10 @@ import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The PEM files for TLS with one side.
+ * The PEM files for TLS connections to either the source server or the cluster.
  *
- * @param authorities whom to trust; null for those that Java trusts
- * @param certificate this program's own, for a server that asks for one
+ * @param authorities the certificates of the trusted authorities; null for Java's default trust store
+ * @param certificate the client certificate, for a server that requires mutual TLS
  */
 record Certificates(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
 
@@ -27,7 +27,7 @@ record Certificates(@Nullable Path authorities, @Nullable Path certificate, @Nul
         return authorities != null || certificate != null || key != null;
     }
 
-    /** A server's certificate has to be for the name by which it was reached. */
+    /** Returns TLS parameters that require the server's certificate to match its host name. */
     static SSLParameters checkingNames() {
         SSLParameters parameters = new SSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");

@@ -13,20 +13,23 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The cluster that gets the data: a connection to one of its nodes, and to another when that one fails. */
+/**
+ * A client for the cluster that receives the imported data. It connects to one node, and fails over to another node
+ * after an error.
+ */
 final class Cluster {
     private static final Duration PATIENCE = Duration.ofMinutes(5);
     private static final long PAUSE_MILLIS = 50;
 
     private static final int LONGEST = 2 * Batches.FULL;
-    /** Every node takes commands of this length. */
+    /** Every node accepts commands of this length. */
     private static final int SHORTEST = 1 << 10;
 
-    /** Errors that may be gone after a while, or at another node. */
+    /** Error codes that may disappear after a delay or at another node. */
     private static final Set<String> PASSING =
             Set.of("TRY", "MOVED", "READONLY", "CLUSTERDOWN", "BUSY", "UNKNOWN", "MACHINE", "OOM", "STALE");
 
-    /** The first is in use. */
+    /** The known nodes. The first node is the current one. */
     private final Deque<Server> nodes;
 
     private final Consumer<String> report;
@@ -34,7 +37,7 @@ final class Cluster {
     private boolean wasReached;
     private int maxCommand;
 
-    /** Something that does no harm if it is done again. */
+    /** A request to the cluster that is safe to repeat. */
     interface Attempt<T> {
         T run() throws IOException;
     }
@@ -44,7 +47,10 @@ final class Cluster {
         this.report = report;
     }
 
-    /** Repeats something, at one node after the other, until it works. An address that is wrong from the start fails at once. */
+    /**
+     * Retries a request at one node after another until it succeeds or the retry timeout expires. Fails immediately if
+     * no node was ever reachable.
+     */
     <T> T insist(Attempt<T> attempt) throws InterruptedException {
         long start = System.nanoTime();
         for (int failures = 1; ; failures++) {
@@ -57,7 +63,7 @@ final class Cluster {
                 } else if (System.nanoTime() - start > PATIENCE.toNanos()) {
                     throw new Failure(
                             "the cluster has taken nothing for " + PATIENCE.toMinutes() + " minutes (" + why + ")");
-                } else if (failures % 200 == 2) { // After one it may just have ended.
+                } else if (failures % 200 == 2) { // The first failure is not reported, because the import may simply have ended.
                     report.accept("trying again (" + why + ")");
                 }
                 leave(Failure.reason(e));
@@ -87,7 +93,7 @@ final class Cluster {
     private Connection connection() throws IOException {
         if (connection == null) {
             connection = open();
-            call("PING"); // Says so if a password is missing.
+            call("PING"); // PING fails with a clear error if a password is missing.
             if (!wasReached) {
                 learn(connection.call("RAFTPEERS"));
                 wasReached = true;
@@ -109,7 +115,10 @@ final class Cluster {
         }
     }
 
-    /** A length of commands that the node in use takes. It does not tell its limit, but closes a connection that exceeds it. */
+    /**
+     * Probes for a command length that the current node accepts. A node does not report its limit, but closes a
+     * connection that exceeds the limit.
+     */
     int maxCommand() throws IOException {
         connection();
         for (int length = LONGEST; maxCommand == 0; length /= 4) {
@@ -132,10 +141,10 @@ final class Cluster {
     }
 
     /**
-     * Returns the replies, of which none is an error.
+     * Sends commands and returns their replies, none of which is an error.
      *
-     * @throws IOException if it is worth trying again
-     * @throws Failure if it is not
+     * @throws IOException if the error is transient, so that a retry may succeed
+     * @throws Failure if the error is permanent
      */
     List<Result> call(List<Command> commands) throws IOException {
         List<Result> replies = connection().call(commands);

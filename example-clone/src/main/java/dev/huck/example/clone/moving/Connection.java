@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/** A connection that sends commands and waits for their replies. It repeats nothing. */
+/** A synchronous RESP connection that sends commands and waits for their replies. It never retries. */
 final class Connection implements AutoCloseable {
     static final int CONNECT_MILLIS = 5_000;
     private static final int REPLY_SECONDS = 30;
@@ -29,7 +29,7 @@ final class Connection implements AutoCloseable {
     private final OutputStream out;
 
     /**
-     * Connects and logs in.
+     * Connects to a server and authenticates.
      *
      * @throws Failure if the password is wrong
      */
@@ -71,9 +71,9 @@ final class Connection implements AutoCloseable {
         return call(List.of(Command.of(name, arguments))).get(0);
     }
 
-    /** Sends all, then reads the replies. */
+    /** Sends all commands as a pipeline, then reads their replies. */
     List<Result> call(List<Command> commands) throws IOException {
-        // A socket's own limit is only for reading, and a server that has stopped also blocks a write.
+        // A socket timeout covers only reads, but a stalled server also blocks writes.
         CompletableFuture<Boolean> late =
                 new CompletableFuture<Boolean>().completeOnTimeout(true, REPLY_SECONDS, TimeUnit.SECONDS);
         var unused = late.thenRun(this::close);
@@ -169,7 +169,7 @@ final class Connection implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException e) {
-            // It is of no more use either way.
+            // The socket is unusable whether or not closing it succeeded.
         }
     }
 }

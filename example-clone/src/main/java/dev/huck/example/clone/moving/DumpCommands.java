@@ -14,9 +14,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Turns a dump into the commands that make its data. A large collection becomes many, so that nobody has to hold all of it. */
+/**
+ * Converts an RDB file into the commands that recreate its data. A large collection is split over many commands, so
+ * that it never has to be held in memory as a whole.
+ */
 final class DumpCommands implements RdbFile.Sink {
-    /** Takes the commands. */
+    /** Receives the generated commands. */
     interface Taker {
         void take(Addressed command) throws IOException;
     }
@@ -30,7 +33,7 @@ final class DumpCommands implements RdbFile.Sink {
     private long deadline;
     private boolean isSkipped;
 
-    /** The command that adds the collected elements. */
+    /** The name of the command that adds the buffered elements. */
     private String adding = "";
 
     private final List<Object> words = new ArrayList<>();
@@ -41,9 +44,9 @@ final class DumpCommands implements RdbFile.Sink {
     private int selected;
 
     /**
-     * Creates the object.
+     * Creates a converter that passes its commands to the given sink.
      *
-     * @param now keys with an earlier deadline are left out; 0 for none
+     * @param now keys that expire before this time, in milliseconds, are skipped; 0 to skip no keys
      */
     DumpCommands(Existing existing, long now, Taker taker) {
         this.existing = existing;
@@ -55,7 +58,7 @@ final class DumpCommands implements RdbFile.Sink {
         RdbFile.read(dump, this);
     }
 
-    /** How many keys were copied so far. Thread-safe. */
+    /** Returns the number of keys converted so far. Thread-safe. */
     long keys() {
         return keys;
     }
@@ -64,7 +67,9 @@ final class DumpCommands implements RdbFile.Sink {
         return expired;
     }
 
-    /** The database of the commands that follow the dump, until they select one. */
+    /**
+     * Returns the database in which the replicated commands after the dump run, until one of them is a {@code SELECT}.
+     */
     int selected() {
         return selected;
     }
@@ -157,7 +162,7 @@ final class DumpCommands implements RdbFile.Sink {
     }
 
     @Override
-    @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only one thread writes the counter
     public void end() throws IOException {
         flush();
         if (deadline != RdbFile.NO_DEADLINE) {

@@ -3,11 +3,11 @@ package dev.huck.example.clone.moving;
 import java.io.EOFException;
 import java.net.UnknownHostException;
 
-/** Ends the program. The message is for the operator, and says what to do. */
+/** A fatal error of {@code import} or {@code follow}. The message tells the operator what to do. */
 final class Failure extends RuntimeException {
     static final int FAILED = 1;
     static final int USAGE = 2;
-    /** It would have to delete data, or mix with it. */
+    /** The exit code when the import would have to delete existing data of the cluster, or mix with that data. */
     static final int IN_THE_WAY = 3;
 
     private static final long serialVersionUID = 1;
@@ -23,7 +23,7 @@ final class Failure extends RuntimeException {
         this.exitCode = exitCode;
     }
 
-    /** What has gone wrong, also for exceptions whose message is empty or only a name. */
+    /** Describes an exception for the operator, even if its message is empty or only a host name. */
     static String reason(Throwable cause) {
         if (cause instanceof EOFException) {
             return "it has closed the connection";

@@ -7,7 +7,10 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** {@code bin/clone follow}: copies a running Redis into a cluster, and keeps the copy up to date until the {@link Switch}. */
+/**
+ * {@code bin/clone follow}: copies a running Redis into a cluster, and keeps the copy up to date until the
+ * {@link Switch}.
+ */
 final class Follow {
     private static final long LOOK_MILLIS = 500;
 
@@ -17,7 +20,7 @@ final class Follow {
     private final Report report;
 
     private boolean hasBegun;
-    /** What the cluster has; null until it has all of the dump. */
+    /** The replication position that the cluster has applied; null until the cluster has the whole dump. */
     private volatile @Nullable Position position;
 
     Follow(Source source, Existing existing, Run run, Report report) {
@@ -75,7 +78,7 @@ final class Follow {
     private void copy(Batches batches, Replica replica) throws InterruptedException {
         while (true) {
             List<Batch> next = Objects.requireNonNull(batches.take(LOOK_MILLIS));
-            if (!hasBegun && !next.isEmpty()) { // Not before the source has shown that it sends something.
+            if (!hasBegun && !next.isEmpty()) { // The import begins only after the source has started to send data.
                 run.begin(existing);
                 hasBegun = true;
             }
@@ -96,7 +99,10 @@ final class Follow {
         }
     }
 
-    /** Says when the cluster is up to date: it has what the source had at the last look. */
+    /**
+     * Reports the replication lag. The cluster is up to date when it has reached the source's offset from the previous
+     * poll.
+     */
     private void watch() {
         boolean wasUpToDate = false;
         while (true) {
@@ -123,7 +129,10 @@ final class Follow {
         }
     }
 
-    /** Returns -1 if it does not answer, which the {@link Replica} reports. */
+    /**
+     * Returns the replication offset of the source, or -1 if the source does not answer. The {@link Replica} reports
+     * that failure.
+     */
     private long offsetOfSource() {
         try {
             return source.info().offset();

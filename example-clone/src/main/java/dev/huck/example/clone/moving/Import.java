@@ -10,7 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** {@code bin/clone import}: copies a dump into a cluster. */
+/** {@code bin/clone import}: copies an RDB file into a cluster. */
 final class Import {
     private final Path file;
     private final Existing existing;
@@ -39,7 +39,8 @@ final class Import {
             throw new Failure(
                     Failure.IN_THE_WAY, "the cluster has data: add --replace to delete it, or --merge to add to it");
         }
-        // The checksum is at the end, and anything may be in the last key.
+        // The whole file is validated first, because the checksum is at the end and even the last key may be
+        // unsupported.
         report.say("checking " + file);
         DumpCommands checked = new DumpCommands(existing, now, command -> {});
         try {

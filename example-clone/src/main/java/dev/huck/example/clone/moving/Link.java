@@ -14,27 +14,27 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to a Redis as its replica. The library speaks the protocol, but is kept from looking into what arrives: it would
- * drop commands that it does not know, fail at infinite scores, and go on after a listener's exception.
+ * One replication connection to a Redis server. The replication library speaks the protocol but does not parse the
+ * payload, because it would drop unknown commands, fail on infinite scores, and continue after a listener's exception.
  */
 final class Link extends RedisSocketReplicator {
-    /** Ends a dump whose length was not known beforehand. */
+    /** The length of the marker that ends a dump whose size was not announced. */
     private static final int MARK = 40;
 
     private static final Object[] PING = {ascii("PING")};
 
-    /** Takes what arrives, on the thread that has called {@link #open}. */
+    /** Receives the replication stream, on the thread that called {@link #open}. */
     interface Receiver {
-        /** The source goes on where it was asked to. */
+        /** Called when the source continues the replication stream from the requested offset. */
         void continues();
 
-        /** The source sends a dump of all it has instead. */
+        /** Called when the source can't continue from the requested offset and sends a full dump instead. */
         void startsOver();
 
-        /** Reads the dump, which has all up to an offset. */
+        /** Reads the dump, which contains all writes up to the given replication offset. */
         void dump(InputStream in, String history, long offset) throws IOException;
 
-        /** The command that ends at an offset. */
+        /** Receives a replicated command, with the replication offset at its end. */
         void command(Command command, String history, long offset) throws IOException;
     }
 
@@ -43,10 +43,10 @@ final class Link extends RedisSocketReplicator {
     private volatile boolean isStreaming;
 
     /**
-     * Creates the object.
+     * Creates a link that connects when it is opened.
      *
-     * @param from null to begin with a dump
-     * @param applied the offset up to which the cluster has everything
+     * @param from the position from which to resume; null to start with a full dump
+     * @param applied supplies the replication offset up to which the cluster has applied everything
      */
     Link(Server source, @Nullable Position from, Receiver receiver, LongSupplier applied) {
         super(source.host(), source.port(), configuration(source, from));
@@ -76,7 +76,7 @@ final class Link extends RedisSocketReplicator {
         super.connect();
         replyParser = new ReplyParser(inputStream) {
             @Override
-            public Object parse(OffsetHandler counter) throws IOException { // Only commands are read with this one.
+            public Object parse(OffsetHandler counter) throws IOException { // The library calls this overload only to read replicated commands.
                 long[] length = {0};
                 if (!(super.parse((OffsetHandler) bytes -> length[0] = bytes) instanceof Object[] words)) {
                     throw new IOException("it has sent something that is not a command");
@@ -120,14 +120,20 @@ final class Link extends RedisSocketReplicator {
         }
     }
 
-    /** Tells the source how far the cluster has got, so that {@code WAIT} and {@code INFO} there are right. Any thread. */
+    /**
+     * Sends the cluster's applied offset to the source, so that {@code WAIT} and {@code INFO} on the source are
+     * accurate. Thread-safe.
+     */
     synchronized void acknowledge() {
         if (isStreaming) {
             super.sendQuietly(ascii("REPLCONF"), ascii("ACK"), ascii(Long.toString(applied.getAsLong())));
         }
     }
 
-    /** The library sends only acknowledgements this way, every second, and of what it has read. */
+    /**
+     * Replaces the acknowledgement that the library sends every second, which would report the offset read instead of
+     * the offset applied.
+     */
     @Override
     protected void sendQuietly(byte[] command, byte[]... arguments) {
         acknowledge();

@@ -21,12 +21,13 @@ public final class Moving {
     private Moving() {}
 
     /**
-     * Runs one of the programs, and ends the process.
+     * Runs {@code import} or {@code follow}, and exits the process.
      *
-     * @param arguments {@code import} or {@code follow}, then see {@code --help}
+     * @param arguments {@code import} or {@code follow}, followed by the options that {@code --help} lists
      */
     public static void main(String[] arguments) throws InterruptedException {
-        // The library logs each step of its handshake, and a hash of the password.
+        // Logging is disabled because the replication library logs each step of its handshake, including a hash of the
+        // password.
         System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
         System.setProperty("slf4j.internal.verbosity", "WARN");
         String program = arguments[0];
@@ -40,7 +41,10 @@ public final class Moving {
         }
     }
 
-    /** The launcher moves arguments with passwords into the environment, where other users can't see them. */
+    /**
+     * Resolves a placeholder argument. The launcher moves arguments that contain passwords into the environment, where
+     * other users can't see them.
+     */
     private static String revealed(String argument) {
         return argument.matches("HUCK_ARGUMENT_\\d+") ? System.getenv().getOrDefault(argument, argument) : argument;
     }
@@ -122,7 +126,7 @@ public final class Moving {
                 "URL",
                 "redis://[user:password@]host:port; rediss:// for TLS. The password may be in HUCK_FROM_PASSWORD",
                 "Copies a running Redis or Valkey into a running cluster, and keeps the copy up to date. Until the switch,"
-                        + " the cluster refuses other writes. If it is stopped and started again, it goes on where it was.");
+                        + " the cluster refuses other writes. If it is stopped and started again, it resumes where it stopped.");
         tls(spec, "--from", "the source");
         flag(
                 spec,
@@ -141,7 +145,7 @@ public final class Moving {
                 .sortOptions(false)
                 .footer(
                         "",
-                        "Exit codes: 0 done; 1 failed; 2 wrong arguments; 3 the cluster has data that is in the way.");
+                        "Exit codes: 0 done; 1 failed; 2 wrong arguments; 3 the cluster already has data.");
         spec.addPositional(PositionalParamSpec.builder()
                 .index("0")
                 .required(true)
@@ -151,14 +155,14 @@ public final class Moving {
                 .build());
         spec.addOption(OptionSpec.builder("-h", "--help")
                 .usageHelp(true)
-                .description("show this")
+                .description("show this help")
                 .build());
         spec.addOption(OptionSpec.builder("--to")
                 .type(String[].class)
                 .arity("1")
                 .paramLabel("NODE")
                 .description("a node of the cluster, as host:port or URL; 127.0.0.1:" + HUCK_PORT
-                        + " if not given. It names" + " the others. The password may be in HUCK_TO_PASSWORD")
+                        + " if not given. The other" + " nodes are discovered from it. The password may be in HUCK_TO_PASSWORD")
                 .build());
         tls(spec, "--to", "the cluster");
         flag(spec, "--replace", "delete all the cluster's keys and functions first");
@@ -166,9 +170,9 @@ public final class Moving {
     }
 
     private static void tls(CommandSpec spec, String side, String whose) {
-        file(spec, side + "-ca", "the authorities of " + whose + " (PEM); else those that Java trusts");
-        file(spec, side + "-cert", "a certificate, if " + whose + " asks for one");
-        file(spec, side + "-key", "its private key");
+        file(spec, side + "-ca", "CA certificates for " + whose + " (PEM); default: Java's trust store");
+        file(spec, side + "-cert", "the client certificate, if " + whose + " requires one");
+        file(spec, side + "-key", "the private key of the client certificate");
     }
 
     private static void file(CommandSpec spec, String name, String description) {

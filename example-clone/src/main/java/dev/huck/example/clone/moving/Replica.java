@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a Redis as its replica, over one {@link Link} after the other, and makes batches of what it sends. */
+/**
+ * Reads from a Redis server as its replica and puts the received commands into batches. After a disconnect it opens a
+ * new {@link Link}.
+ */
 final class Replica implements Link.Receiver {
     private static final long PAUSE_MILLIS = 500;
 
@@ -20,11 +23,11 @@ final class Replica implements Link.Receiver {
     private final Report report;
     private final DumpCommands dump;
 
-    /** After the last command that is in a batch; null until the dump is. */
+    /** The position after the last command that was added to a batch; null until the whole dump has been added. */
     private @Nullable Position position;
 
     private int database;
-    /** The commands since {@code MULTI}; null outside of a transaction. */
+    /** The commands received since {@code MULTI}; null outside of a transaction. */
     private @Nullable List<Addressed> transaction;
 
     private boolean isLost;
@@ -32,9 +35,9 @@ final class Replica implements Link.Receiver {
     private volatile long applied;
 
     /**
-     * Creates the object.
+     * Creates a reader that resumes from the cluster's position.
      *
-     * @param from what the cluster has; null for nothing
+     * @param from the position that the cluster has reached; null if the cluster has no copy yet
      */
     Replica(Server source, @Nullable Position from, Existing existing, Batches batches, Report report) {
         this.source = source;
@@ -42,11 +45,11 @@ final class Replica implements Link.Receiver {
         this.report = report;
         position = from;
         applied = from == null ? 0 : from.offset();
-        // Even a key whose time is over: the source may have given it more since.
+        // Expired keys are copied too, because the source may have extended their TTL since the dump.
         dump = new DumpCommands(existing, 0, command -> batches.add(List.of(command), null));
     }
 
-    /** Ends only with a {@link Failure}. */
+    /** Replicates forever, and returns only by throwing a {@link Failure}. */
     void read() throws InterruptedException {
         while (true) {
             transaction = null;
@@ -59,7 +62,7 @@ final class Replica implements Link.Receiver {
                 throw new Failure(source + " can't be followed: " + e.getMessage());
             } catch (IOException e) {
                 lost(Failure.reason(e));
-            } catch (AssertionError e) { // The library's message may have a hash of the password.
+            } catch (AssertionError e) { // The library's error message is not shown, because it may contain a hash of the password.
                 throw new Failure(source + " does not let this user be a replica; it needs +ping +replconf +psync");
             }
             Thread.sleep(PAUSE_MILLIS);
@@ -76,12 +79,12 @@ final class Replica implements Link.Receiver {
         isLost = true;
     }
 
-    /** How many keys of the dump were read so far. Thread-safe. */
+    /** Returns the number of keys read from the dump so far. Thread-safe. */
     long keys() {
         return dump.keys();
     }
 
-    /** The cluster has all up to an offset. Thread-safe. */
+    /** Records and acknowledges that the cluster has applied everything up to an offset. Thread-safe. */
     void applied(long offset) {
         applied = offset;
         Link current = link;
@@ -96,7 +99,10 @@ final class Replica implements Link.Receiver {
         report.say("going on where the cluster had got");
     }
 
-    /** A replica would drop its data now. But a source that has restarted empty looks the same, and then this is the only copy. */
+    /**
+     * Refuses a full resync if the cluster has a copy. A Redis replica would drop its data, but the source may have
+     * restarted empty, and then the cluster has the only copy.
+     */
     @Override
     public void startsOver() {
         if (position != null) {

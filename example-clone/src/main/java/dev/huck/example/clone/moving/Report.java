@@ -4,7 +4,7 @@ import java.io.PrintStream;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
-/** What the operator reads while the program runs. */
+/** Prints status and progress lines for the operator. */
 final class Report {
     private static final long EVERY = TimeUnit.SECONDS.toNanos(2);
 
@@ -19,7 +19,7 @@ final class Report {
         out.println(line);
     }
 
-    /** Says it unless something of the kind was said a moment ago. */
+    /** Prints a progress line, unless another progress line was printed in the last two seconds. */
     void progress(String line) {
         if (System.nanoTime() - last >= EVERY) {
             last = System.nanoTime();

@@ -10,16 +10,16 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * This program's part in an import. Each batch is a step with a number, and the cluster applies only the next step of the run that it
- * knows. So whatever became of a connection, sending again is safe.
+ * The client side of one import run. Each batch is a numbered step, and the cluster applies only the next step of the
+ * current run. So resending a step after any connection failure is safe.
  */
 final class Run {
-    /** More than a command takes beside its piece of a batch. */
+    /** An upper bound on the size of an {@code IMPORT STEP} command without its payload. */
     static final int FRAME = 400;
 
     private static final int IN_FLIGHT = 16;
 
-    /** What to do if the cluster has data. */
+    /** The action to take if the cluster already has data. */
     enum Existing {
         REFUSE,
         REPLACE,
@@ -28,9 +28,9 @@ final class Run {
 
     private final String id = HexFormat.of().toHexDigits(new SecureRandom().nextLong());
     private final Cluster cluster;
-    /** The last step that is known to be applied. */
+    /** The number of the last step that is known to be applied. */
     private long step;
-    /** Whether later ones may be, too. */
+    /** Whether later steps may have been applied as well. */
     private boolean isInDoubt;
 
     Run(Cluster cluster) {
@@ -45,7 +45,10 @@ final class Run {
         return Status.of(cluster.call("IMPORT", "STATUS"));
     }
 
-    /** From now on the cluster takes writes only from this run. If it has data, it refuses, deletes it or keeps it. */
+    /**
+     * Begins the import, after which the cluster accepts writes only from this run. The policy decides whether existing
+     * data is an error, is deleted or is kept.
+     */
     void begin(Existing existing) throws InterruptedException {
         cluster.insist(() -> existing == Existing.REFUSE
                 ? cluster.call("IMPORT", "BEGIN", id)
@@ -55,22 +58,26 @@ final class Run {
         }
     }
 
-    /** Takes over from an earlier run, of which nothing is applied after this. Returns where that one has got. */
+    /**
+     * Takes over from an earlier run, whose steps the cluster refuses from then on. Returns the progress of the earlier
+     * run.
+     */
     Status resume(Status earlier) throws InterruptedException {
         Status status = Status.of(cluster.insist(() -> cluster.call("IMPORT", "RESUME", id, earlier.run())));
         step = status.step();
         return status;
     }
 
-    /** Lets the cluster take everybody's writes again. */
+    /** Ends the import, so that the cluster accepts writes from all clients again. */
     void end() throws InterruptedException {
         cluster.insist(() -> cluster.call("IMPORT", "END", id));
     }
 
     /**
-     * Has the cluster apply batches, each once. Without any, only checks that it would.
+     * Sends batches and has the cluster apply each exactly once. With an empty list, only checks that the import is
+     * still active.
      *
-     * @return false if somebody has ended the import
+     * @return false if another client has ended the import
      */
     boolean apply(List<Batch> batches) throws InterruptedException {
         long before = step;

@@ -9,9 +9,9 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a server is, and how to be let in.
+ * The address of a server, with the credentials and TLS settings for connecting to it.
  *
- * @param tls null for plain connections
+ * @param tls the factory for TLS sockets; null for plain connections
  */
 record Server(String host, int port, @Nullable String user, @Nullable String password, @Nullable SSLSocketFactory tls) {
     private static final Pattern URL = Pattern.compile(
@@ -20,9 +20,9 @@ record Server(String host, int port, @Nullable String user, @Nullable String pas
             Pattern.DOTALL);
 
     /**
-     * Reads {@code host:port}, a port, or a URL.
+     * Parses {@code host:port}, a port alone, or a URL.
      *
-     * @param password for a URL without one
+     * @param password the password to use if the URL contains no password
      */
     static Server parse(String text, int defaultPort, @Nullable String password, Certificates certificates) {
         Matcher url = URL.matcher(text.matches("\\d+") ? "127.0.0.1:" + text : text);
@@ -40,7 +40,7 @@ record Server(String host, int port, @Nullable String user, @Nullable String pas
         }
         String user = decoded(url.group("user"));
         String own = decoded(url.group("password"));
-        if (own == null && password == null) { // As redis-cli reads it, one word alone is the password.
+        if (own == null && password == null) { // As in redis-cli, a single word before the @ is the password.
             own = user;
             user = null;
         }
@@ -62,12 +62,12 @@ record Server(String host, int port, @Nullable String user, @Nullable String pas
         }
     }
 
-    /** Another node of the same cluster. */
+    /** Returns the endpoint of another node of the same cluster, with the same credentials. */
     Server at(HostPort address) {
         return new Server(address.host(), address.port(), user, password, tls);
     }
 
-    /** Without the password. */
+    /** Returns the host and port, and never the password. */
     @Override
     public String toString() {
         return new HostPort(host, port).toString();

@@ -6,19 +6,24 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The Redis that is followed, as an ordinary client sees it. */
+/** An ordinary client connection to the Redis server that is being followed, for {@code INFO} and {@code CONFIG}. */
 final class Source {
     private final Server server;
     private @Nullable Connection connection;
 
-    /** What {@code INFO replication} says. */
+    /** The fields of the reply to {@code INFO replication}. */
     record Info(Map<String, String> fields) {
-        /** How many bytes of commands it has made for its replicas. */
+        /**
+         * Returns the replication offset: the number of command bytes that the server has produced for its replicas.
+         */
         long offset() {
             return Long.parseLong(fields.getOrDefault("master_repl_offset", "0"));
         }
 
-        /** Whether these are its commands, or were before a failover or restart that lost none of them. Redis before 4.0 does not say. */
+        /**
+         * Whether the position belongs to this server's replication stream, or to its predecessor before a lossless
+         * failover or restart. Always true for Redis before 4.0, which reports no replication ID.
+         */
         boolean mayHave(Position position) {
             return position.history().equals(fields.getOrDefault("master_replid", position.history()))
                     || (position.history().equals(fields.get("master_replid2"))

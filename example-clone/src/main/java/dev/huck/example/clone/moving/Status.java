@@ -5,13 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What {@code IMPORT STATUS} says.
+ * The parsed reply to {@code IMPORT STATUS}.
  *
- * @param run which program may write; empty if there is no import
- * @param step the last that was applied
- * @param position up to where the cluster has all of a Redis that is followed; null until then
- * @param failure why the import can't go on; empty if it can
- * @param hasData whether there are keys or functions
+ * @param run the ID of the import run that may write; empty if no import is in progress
+ * @param step the number of the last applied step
+ * @param position the replication position that the cluster has reached; null until the cluster has the whole dump of a
+ *     followed Redis
+ * @param failure the reason why the import can't continue; empty if it can continue
+ * @param hasData whether the cluster has any keys or functions
  */
 record Status(String run, long step, @Nullable Position position, String failure, boolean hasData) {
     static Status of(Result reply) {

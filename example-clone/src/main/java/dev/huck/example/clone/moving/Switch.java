@@ -3,17 +3,20 @@ package dev.huck.example.clone.moving;
 import java.time.Duration;
 
 /**
- * {@code bin/clone follow --switch}: stops writes at the source, waits until the cluster has the last one, and opens the cluster for
- * writes. It is a program of its own, so that {@link Follow} can run as a service.
+ * {@code bin/clone follow --switch}: stops writes at the source, waits until the cluster has the last write, and opens
+ * the cluster for writes. It is a separate program, so that {@link Follow} can run as a service.
  */
 final class Switch {
     /**
-     * With more of these than it has, Redis refuses writes, and goes on doing so. A pause would end, and then it would take writes
-     * that nobody copies.
+     * Redis refuses writes for as long as this setting exceeds its number of replicas. {@code CLIENT PAUSE} would time
+     * out, and the source would then accept writes that are not copied.
      */
     private static final String FENCE = "min-replicas-to-write";
 
-    /** Added to the source's own value, so that a later attempt still knows that. */
+    /**
+     * This offset is added to the source's own value of the setting, so that a later attempt can recover the original
+     * value.
+     */
     private static final int MORE_THAN_IT_HAS = 1_000_000;
 
     private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("huck.switch.seconds", 20));
@@ -28,7 +31,7 @@ final class Switch {
         this.report = report;
     }
 
-    /** For a source to which nobody writes any more. */
+    /** Completes the switchover for a source whose writes the operator has already stopped. */
     void finish() throws InterruptedException {
         end(catchUp());
         report.say("the cluster has all of " + source + ", and takes writes now");
@@ -47,7 +50,7 @@ final class Switch {
     }
 
     private void stopAndEnd(int before) throws InterruptedException {
-        catchUp(); // So that writes stand still only for what comes in the meantime.
+        catchUp(); // Catch up first, so that writes are stopped only while the remaining commands are copied.
         report.say("stopping writes at " + source + ". If this is interrupted: " + advice(before));
         long start = System.nanoTime();
         Status status;
@@ -66,7 +69,10 @@ final class Switch {
         report.say("switched: the cluster has everything, and takes writes. Writes stood still for " + millis + " ms");
     }
 
-    /** After an attempt that has stopped the writes. It may have opened the cluster too, so the source stays as it is. */
+    /**
+     * Continues after an earlier attempt that stopped the source's writes. That attempt may have opened the cluster, so
+     * the source is not unfenced.
+     */
     private void resume(int before) throws InterruptedException {
         try {
             if (status().isImporting()) {
@@ -82,7 +88,10 @@ final class Switch {
                 + ". If that copied to this cluster, it has ended: point the application to the cluster");
     }
 
-    /** Once the cluster is open, writes at the source would not be copied. */
+    /**
+     * Returns recovery advice. The operator must check the cluster first, because writes at the source are not copied
+     * once the cluster is open.
+     */
     private static String advice(int before) {
         return "run --switch again. To give up instead, check that IMPORT STATUS at the cluster still names a run,"
                 + " then send the source " + undo(before);
@@ -92,7 +101,7 @@ final class Switch {
         return "CONFIG SET " + FENCE + " " + before;
     }
 
-    /** Returns what the source does now. */
+    /** Lets the source accept writes again, and returns a description of the source's resulting state. */
     private String removeFence(int before) {
         try {
             source.set(FENCE, Integer.toString(before));
@@ -117,7 +126,7 @@ final class Switch {
         }
     }
 
-    /** Waits until the cluster has what the source has now. */
+    /** Waits until the cluster has reached the current replication offset of the source. */
     private Status catchUp() throws InterruptedException {
         Source.Info info = source.info();
         long start = System.nanoTime();

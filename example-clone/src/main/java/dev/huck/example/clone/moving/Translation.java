@@ -6,20 +6,23 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Turns what a server sends to its replicas into commands that Redis 7.0 takes from a client. A server only sends what it has done, so
- * the conditions of a command have held, and can be left out.
+ * Translates the commands that a server sends to its replicas into commands that Redis 7.0 accepts from a client. A
+ * server replicates only commands that took effect, so their conditions were true and can be dropped.
  */
 final class Translation {
-    /** Options of {@code SET} that compare the old value with their argument. */
+    /** Options of {@code SET} that compare the previous value with their argument. */
     private static final Set<String> COMPARISONS = Set.of("ifeq", "ifne", "ifdeq", "ifdne");
-    /** Options of {@code MSETEX} and {@code HSETEX} that ask whether something exists. */
+    /** Options of {@code MSETEX} and {@code HSETEX} that test whether a key or field exists. */
     private static final Set<String> CONDITIONS = Set.of("nx", "xx", "fnx", "fxx");
-    /** Options of {@code XADD} and {@code XTRIM}. */
+    /** The options of {@code XADD} and {@code XTRIM} that the translation removes. */
     private static final Set<String> NOT_NEEDED = Set.of("limit", "keepref", "idmp", "idmpauto");
 
     private Translation() {}
 
-    /** The commands that have the same effect; the same one if it needs no change, or if 7.0 has no equivalent. */
+    /**
+     * Returns Redis 7.0 commands with the same effect. Returns the command itself if it needs no change or has no
+     * equivalent in 7.0.
+     */
     static List<Command> of(Command command) {
         return switch (command.name()) {
             case "set" -> List.of(set(command));
@@ -28,7 +31,7 @@ final class Translation {
             case "hgetdel" -> List.of(keyAndRest("hdel", command, 3));
             case "xadd", "xtrim" -> withoutStreamOptions(command);
             case "xdelex" -> List.of(deleteEntries(command));
-            case "xidmprecord", "xcfgset" -> List.of(); // What XADD IDMP remembers is not copied.
+            case "xidmprecord", "xcfgset" -> List.of(); // The deduplication state of XADD IDMP is not copied.
             default -> List.of(command);
         };
     }
@@ -61,7 +64,10 @@ final class Translation {
         return sets;
     }
 
-    /** Redis 8 also sends this for {@code HINCRBYFLOAT}. No field has a time to live, as the copy would have stopped at the first. */
+    /**
+     * Translates {@code HSETEX}, which Redis 8 also sends for {@code HINCRBYFLOAT}. No field has a TTL to keep, because
+     * the first field TTL would have stopped the copy.
+     */
     private static Command setFields(Command set) {
         List<byte[]> words = words(set, 0, 1);
         int at = 1;
@@ -97,9 +103,10 @@ final class Translation {
     }
 
     /**
-     * Leaves out the options of {@code XADD} and {@code XTRIM} that have done their work. Redis turns trimming with {@code ~} into the
-     * exact trimming that it has done, but leaves {@code LIMIT} in the command: its replicas ignore that, but from a client it is an
-     * error. {@code KEEPREF} names what 7.0 always does, and {@code IDMP} has already decided whether the entry is added.
+     * Removes the options of {@code XADD} and {@code XTRIM} that have already had their effect. Redis replicates
+     * trimming with {@code ~} as exact trimming but leaves {@code LIMIT} in the command, which replicas ignore but
+     * which is an error from a client. {@code KEEPREF} is the only behaviour of 7.0, and {@code IDMP} has already
+     * decided whether the entry is added.
      */
     private static List<Command> withoutStreamOptions(Command command) {
         List<byte[]> words = words(command, 0, 1);
@@ -107,7 +114,7 @@ final class Translation {
         while (at < command.count()) {
             int length = optionLength(command, at);
             if (length == 0) {
-                break; // The ID; a field may have any name.
+                break; // The options end at the entry ID. A field after the ID may be named like an option.
             } else if (!isOneOf(NOT_NEEDED, command, at)) {
                 words.addAll(words(command, at, at + length));
             }
@@ -116,7 +123,7 @@ final class Translation {
         if (words.size() == at) {
             return List.of(command);
         } else if (at < command.count() && command.is(at, "*")) {
-            return List.of(); // It got no ID: a repetition, which IDMP has dropped.
+            return List.of(); // The entry was not assigned an ID, so IDMP dropped it as a duplicate.
         }
         words.addAll(words(command, at, command.count()));
         return List.of(Command.of(command.name(), words.toArray()));

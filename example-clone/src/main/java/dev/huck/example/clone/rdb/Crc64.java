@@ -1,8 +1,8 @@
 package dev.huck.example.clone.rdb;
 
-/** The checksum of dumps and payloads: CRC-64 with Jones's polynomial. */
+/** The checksum of RDB files and {@code DUMP} payloads: CRC-64 with the Jones polynomial. */
 final class Crc64 {
-    /** Its bits reversed. */
+    /** The Jones polynomial in bit-reversed form. */
     private static final long POLYNOMIAL = 0x95AC9329AC4BC9B5L;
 
     private static final long[] TABLE = table();

@@ -1,6 +1,6 @@
 package dev.huck.example.clone.rdb;
 
-/** The id of an entry of a stream. Both numbers have no sign. */
+/** The ID of a stream entry in an RDB file. Both numbers are unsigned. */
 public record EntryId(long millis, long sequence) implements Comparable<EntryId> {
     static final EntryId ZERO = new EntryId(0, 0);
 

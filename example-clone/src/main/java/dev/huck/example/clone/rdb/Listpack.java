@@ -5,9 +5,12 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
-/** How Redis packs elements since 7.0, and those of streams since 5.0. Each ends with its own length, for reading backwards. */
+/**
+ * Reads a listpack, the compact encoding that Redis uses for streams since 5.0 and for other collections since 7.0.
+ * Each element ends with its own length, for reading backwards.
+ */
 final class Listpack extends Packed {
-    /** Instead of the number of elements, if that does not fit. */
+    /** The element count in the header if the real count does not fit into 16 bits. */
     static final int MANY = 0xffff;
 
     private static final int HEADER = 6;
@@ -37,7 +40,7 @@ final class Listpack extends Packed {
         byte[] element = content(one());
         int length = position() - start;
         int width = widthOfLength(length);
-        // Where Redis 7 begins with a byte 0 that it does not need, newer servers have none.
+        // Redis 7 sometimes starts the trailing length with a redundant zero byte, which newer servers omit.
         boolean mayBeShorter = length >>> (7 * (width - 1)) == 0 && width > 1;
         skip(one() != 0 && mayBeShorter ? width - 2 : width - 1);
         return element;
@@ -49,7 +52,7 @@ final class Listpack extends Packed {
         } else if (form < 0xc0) {
             return take(form & 0x3f);
         } else if (form < 0xe0) {
-            return RdbInput.digits((form << 8 | one()) << 19 >> 19); // 13 bits with a sign.
+            return RdbInput.digits((form << 8 | one()) << 19 >> 19); // The element is a signed 13-bit integer.
         } else if (form < LONG_STRING) {
             return take((form & 0x0f) << 8 | one());
         } else if (form == LONG_STRING) {
@@ -59,7 +62,7 @@ final class Listpack extends Packed {
         return RdbInput.digits(signed(form == BITS_64 ? 8 : form - LONG_STRING + 1));
     }
 
-    /** The next element, which has to be a number. */
+    /** Reads the next element, which must be an integer. */
     long number() throws RdbException {
         byte[] digits = next();
         check(digits.length <= 20);
@@ -70,7 +73,10 @@ final class Listpack extends Packed {
         }
     }
 
-    /** Seven bits a byte. But for the first, Redis 7's bounds are one less than they could be. */
+    /**
+     * Returns the number of bytes of an element's trailing length, at seven bits per byte. Except for the first
+     * threshold, the thresholds of Redis 7 are one lower than necessary.
+     */
     private static int widthOfLength(int length) {
         if (length < 1 << 7) {
             return 1;
@@ -82,7 +88,7 @@ final class Listpack extends Packed {
         return width;
     }
 
-    /** Packs elements. */
+    /** Encodes elements as a listpack. */
     static final class Builder {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         private final RdbOutput out = new RdbOutput(bytes);

@@ -2,11 +2,11 @@ package dev.huck.example.clone.rdb;
 
 import org.jspecify.annotations.Nullable;
 
-/** The compression of strings: parts that are as they were, and references to earlier ones. */
+/** Decompresses LZF, the string compression of RDB files, which consists of literal runs and back-references. */
 final class Lzf {
     private Lzf() {}
 
-    /** Allocates only once the bytes have proved to be as many as they claim. */
+    /** Decompresses a string. The output is allocated only after a dry run has confirmed the declared size. */
     static byte[] expand(byte[] in, int size) throws RdbException {
         if (run(in, null) != size) {
             throw RdbException.damaged("a compressed string has another length than it says");
@@ -16,7 +16,10 @@ final class Lzf {
         return out;
     }
 
-    /** Returns the expanded length, or -1 if the bytes make no sense. */
+    /**
+     * Returns the decompressed length, or -1 if the input is malformed. With a null output, only the length is
+     * computed.
+     */
     private static long run(byte[] in, byte @Nullable [] out) {
         long to = 0;
         int at = 0;
@@ -41,7 +44,7 @@ final class Lzf {
                 return -1;
             }
             for (int i = 0; out != null && i < length; i++) {
-                out[(int) to + i] = out[(int) from + i]; // It may overlap what it writes.
+                out[(int) to + i] = out[(int) from + i]; // The copy goes byte by byte because a back-reference may overlap its own output.
             }
             to += length;
         }

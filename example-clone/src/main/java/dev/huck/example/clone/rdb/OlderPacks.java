@@ -1,13 +1,18 @@
 package dev.huck.example.clone.rdb;
 
-/** The ways of packing that are older than the {@link Listpack}. They are only read. */
+/**
+ * Readers for the compact Redis encodings that predate the {@link Listpack}. The clone never writes these encodings.
+ */
 final class OlderPacks {
-    /** Instead of a short length: 32 bits follow. */
+    /** A length byte with this value means that the real length follows in 32 bits. */
     private static final int LONG = 254;
 
     private OlderPacks() {}
 
-    /** Lists, hashes and sorted sets up to Redis 6.2. Each element begins with the length of the one before it. */
+    /**
+     * Reads a ziplist, the encoding of small lists, hashes and sorted sets up to Redis 6.2. Each element starts with
+     * the length of the previous element.
+     */
     static final class Ziplist extends Packed {
         private final long count;
         private long seen;
@@ -15,7 +20,7 @@ final class OlderPacks {
         Ziplist(byte[] bytes) throws RdbException {
             super(bytes);
             check(unsigned(4) == bytes.length);
-            skip(4); // Where the last element is.
+            skip(4); // Skip the offset of the last element.
             count = unsigned(2);
         }
 
@@ -54,7 +59,7 @@ final class OlderPacks {
         }
     }
 
-    /** Sets of numbers, all of one width. */
+    /** Reads an intset, a set of integers that all have the same width. */
     static final class Intset extends Packed {
         private final int width;
 
@@ -76,13 +81,13 @@ final class OlderPacks {
         }
     }
 
-    /** Hashes before Redis 2.6. A value may have unused bytes after it. */
+    /** Reads a zipmap, the encoding of small hashes before Redis 2.6. A value may be followed by unused bytes. */
     static final class Zipmap extends Packed {
         private boolean isValue;
 
         Zipmap(byte[] bytes) throws RdbException {
             super(bytes);
-            skip(1); // How many fields there are, if they are few.
+            skip(1); // Skip the field count, which is valid only for small maps.
         }
 
         @Override

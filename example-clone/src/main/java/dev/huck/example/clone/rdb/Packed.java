@@ -2,7 +2,9 @@ package dev.huck.example.clone.rdb;
 
 import java.util.Arrays;
 
-/** Elements that Redis has packed into one string, read one after the other. Numbers come as their digits. */
+/**
+ * Reads, one by one, the elements that Redis has packed into a single string. Integers are returned as decimal digits.
+ */
 abstract class Packed {
     static final int END = 0xff;
 
@@ -13,12 +15,12 @@ abstract class Packed {
         this.bytes = bytes;
     }
 
-    /** Whether there is another element. At the end, checks that the string was what its header says. */
+    /** Whether another element follows. At the end, verifies that the content matched the header. */
     abstract boolean hasNext() throws RdbException;
 
     abstract byte[] read() throws RdbException;
 
-    /** The next element, which has to be there. */
+    /** Reads the next element, and throws if there is none. */
     final byte[] next() throws RdbException {
         check(hasNext());
         return read();
@@ -26,7 +28,7 @@ abstract class Packed {
 
     final void check(boolean isRight) throws RdbException {
         if (!isRight) {
-            throw RdbException.damaged("packed elements that don't fit together");
+            throw RdbException.damaged("inconsistent packed elements");
         }
     }
 
@@ -38,7 +40,7 @@ abstract class Packed {
         return bytes.length - at;
     }
 
-    /** Whether the mark of the end comes next; nothing may follow it. */
+    /** Whether the next byte is the end marker. Throws if bytes follow the marker. */
     final boolean isAtEnd() throws RdbException {
         check(left() > 0);
         boolean isEnd = (bytes[at] & 0xff) == END;
@@ -60,7 +62,7 @@ abstract class Packed {
         return (int) unsigned(1);
     }
 
-    /** A number of this many bytes, the lowest first. */
+    /** Reads an unsigned little-endian number of the given number of bytes. */
     final long unsigned(int count) throws RdbException {
         skip(count);
         long number = 0;

@@ -10,16 +10,19 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.function.Consumer;
 
-/** What {@code DUMP} and {@code FUNCTION DUMP} return: the content, the version of the format (16 bits) and a checksum (64 bits). */
+/**
+ * The reply format of {@code DUMP} and {@code FUNCTION DUMP}: the content, the RDB version (16 bits) and a checksum (64
+ * bits).
+ */
 public final class Payload {
     private static final int FOOTER = Short.BYTES + Long.BYTES;
 
     private Payload() {}
 
     /**
-     * Makes a payload of what is written.
+     * Builds a payload from the content that the callback writes.
      *
-     * @throws UncheckedIOException if it would be longer than the longest string
+     * @throws UncheckedIOException if the payload would exceed the maximum string length
      */
     public static byte[] of(Consumer<RdbOutput> content) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream() {
@@ -38,7 +41,7 @@ public final class Payload {
         return bytes.toByteArray();
     }
 
-    /** Whether its version is known and its checksum right. */
+    /** Whether the payload has a known RDB version and a correct checksum. */
     public static boolean isIntact(byte[] payload) {
         if (payload.length < FOOTER) {
             return false;
@@ -50,15 +53,15 @@ public final class Payload {
                 && in.getLong(payload.length - Long.BYTES) == checksum.sum();
     }
 
-    /** The length of an intact payload's content. */
+    /** Returns the length of an intact payload without its footer. */
     public static int length(byte[] payload) {
         return payload.length - FOOTER;
     }
 
     /**
-     * The content of an intact payload.
+     * Returns a reader for the content of an intact payload.
      *
-     * @param most bytes that may be unpacked
+     * @param most the maximum size of the decoded content, in bytes
      */
     public static RdbInput content(byte[] payload, long most) {
         RdbInput in = new RdbInput(new ByteArrayInputStream(payload, 0, length(payload)));
@@ -67,9 +70,9 @@ public final class Payload {
     }
 
     /**
-     * Reads the value in an intact payload. If this throws, the sink may have got a part of it.
+     * Reads the value in an intact payload. If this method throws, the sink may have received a part of the value.
      *
-     * @param most bytes that may be unpacked
+     * @param most the maximum size of the decoded content, in bytes
      */
     public static void read(byte[] payload, long most, ValueSink sink) throws IOException {
         RdbInput in = content(payload, most);
@@ -80,7 +83,7 @@ public final class Payload {
         }
     }
 
-    /** Refuses, in Redis's words, a payload that is damaged or too new. */
+    /** Throws the error that Redis gives if the payload is corrupt or has an unknown version. */
     public static void checkIntact(byte[] payload) {
         if (!isIntact(payload)) {
             throw new CommandException("ERR DUMP payload version or checksum are wrong");

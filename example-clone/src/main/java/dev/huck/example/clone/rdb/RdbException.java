@@ -2,7 +2,7 @@ package dev.huck.example.clone.rdb;
 
 import java.io.IOException;
 
-/** Something can't be read, and trying again would not help. */
+/** Reports RDB data that is corrupt or unsupported, so that reading it again would not help. */
 public final class RdbException extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -13,22 +13,22 @@ public final class RdbException extends IOException {
         this.isDamage = isDamage;
     }
 
-    /** No Redis writes such bytes. */
+    /** Returns an exception for bytes that no Redis server would write. */
     public static RdbException damaged(String what) {
         return new RdbException("it is damaged: " + what, true);
     }
 
-    /** The bytes may be right, but the clone has no place for what they hold. */
+    /** Returns an exception for data that may be valid but that the clone does not support. */
     public static RdbException unsupported(String what) {
         return new RdbException("Huck can't keep " + what, false);
     }
 
-    /** The same with the place where it was found. */
+    /** Returns a copy of this exception whose message includes the location of the error. */
     RdbException at(String place) {
         return new RdbException(getMessage() + " (" + place + ")", isDamage);
     }
 
-    /** Whether the bytes are wrong. */
+    /** Whether the data is corrupt, as opposed to unsupported. */
     public boolean isDamage() {
         return isDamage;
     }

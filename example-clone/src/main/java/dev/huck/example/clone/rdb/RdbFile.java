@@ -7,24 +7,24 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A whole dump: a header, libraries of functions, the keys of each database, and a checksum. */
+/** Reads and writes a whole RDB file: a header, function libraries, the keys of each database, and a checksum. */
 public final class RdbFile {
-    /** Instead of a deadline. */
+    /** The deadline value of a key that has no TTL. */
     public static final long NO_DEADLINE = -1;
 
-    /** How many databases there are. */
+    /** The number of databases that the clone supports. */
     public static final int DATABASES = 16;
 
     private static final Pattern HEADER = Pattern.compile("(?:REDIS|VALKEY)(\\d+)");
     private static final int HEADER_LENGTH = 9;
-    /** The version of Redis 8.8. */
+    /** The RDB version of Redis 8.8, the newest that can be read. */
     private static final int NEWEST = 14;
-    /** The version of Valkey 9. */
+    /** The RDB version of Valkey 9. */
     private static final int VALKEY = 80;
 
     private static final int FIRST_WITH_CHECKSUM = 5;
 
-    // What can stand in the place of a value's type.
+    // The opcodes that can appear in place of a value type.
     private static final int SLOT = 244;
     private static final int EARLY_LIBRARY = 246;
     private static final int MODULE = 247;
@@ -37,18 +37,18 @@ public final class RdbFile {
     private static final int DATABASE = 254;
     private static final int END = 255;
 
-    /** Takes what is in a dump. */
+    /** Receives the contents of an RDB file while the file is read. */
     public interface Sink extends ValueSink {
-        /** What the server says of itself, such as {@code redis-ver}. */
+        /** Receives an auxiliary field that describes the server, such as {@code redis-ver}. */
         void note(String name, String value) throws IOException;
 
-        /** A library of functions. */
+        /** Receives the source code of a function library. */
         void library(byte[] source) throws IOException;
 
-        /** A key, whose value follows. Its deadline is in milliseconds since the epoch, or {@link #NO_DEADLINE}. */
+        /** Starts a key, whose value follows. The deadline is a Unix time in milliseconds, or {@link #NO_DEADLINE}. */
         void begin(int database, byte[] key, long deadline) throws IOException;
 
-        /** The value is complete. */
+        /** Called after the whole value of the current key has been passed on. */
         void end() throws IOException;
     }
 
@@ -58,7 +58,10 @@ public final class RdbFile {
         return version <= NEWEST || version == VALKEY;
     }
 
-    /** Reads a dump, and not a byte more. Whether its checksum is right is known only when the sink has got all of it. */
+    /**
+     * Reads an RDB file without reading past its end. The checksum is verified only after the sink has received all
+     * data.
+     */
     public static void read(InputStream bytes, Sink sink) throws IOException {
         RdbInput in = new RdbInput(bytes);
         int version = version(in);
@@ -85,7 +88,7 @@ public final class RdbFile {
         }
         long expected = in.checksum();
         long found = version < FIRST_WITH_CHECKSUM ? 0 : in.littleEndian(Long.BYTES);
-        if (found != 0 && found != expected) { // Redis can be told to write none.
+        if (found != 0 && found != expected) { // Redis writes a zero checksum if checksums are disabled.
             throw RdbException.damaged("its checksum is wrong");
         }
     }
@@ -103,7 +106,7 @@ public final class RdbFile {
         return version;
     }
 
-    /** Refuses a database that the clone lacks. */
+    /** Returns the database number, or throws if the clone has no such database. */
     public static int database(long number) throws RdbException {
         if (number < 0 || number >= DATABASES) {
             throw RdbException.unsupported("database " + number + ": it has " + DATABASES);
@@ -129,29 +132,29 @@ public final class RdbFile {
         sink.end();
     }
 
-    /** Short enough for a message, and harmless to a terminal. */
+    /** Converts bytes to text for an error message, truncated and without control characters. */
     private static String text(byte[] bytes) {
         return new String(bytes, 0, Math.min(bytes.length, 100), StandardCharsets.UTF_8).replaceAll("\\p{Cc}", "?");
     }
 
-    /** Writes a dump. */
+    /** Writes an RDB file. */
     public static final class Writer {
         private final RdbOutput out;
         private int database = -1;
 
-        /** Begins with the header. */
+        /** Creates a writer and writes the file header. */
         public Writer(OutputStream bytes) {
             out = new RdbOutput(bytes);
             out.bytes(("REDIS00" + RdbOutput.VERSION).getBytes(StandardCharsets.US_ASCII), 0, HEADER_LENGTH);
         }
 
-        /** Adds a library of functions. */
+        /** Writes a function library. */
         public void library(byte[] source) {
             out.next(RdbType.LIBRARY);
             out.string(source);
         }
 
-        /** Adds a key, and returns where its value goes. */
+        /** Writes a key, and returns the output to which the caller must write the value. */
         public RdbOutput key(int number, byte[] key, long deadline, int type) {
             if (number != database) {
                 database = number;
@@ -167,7 +170,7 @@ public final class RdbFile {
             return out;
         }
 
-        /** Ends the dump. */
+        /** Writes the end marker and the checksum. */
         public void finish() {
             out.next(END);
             out.finish();

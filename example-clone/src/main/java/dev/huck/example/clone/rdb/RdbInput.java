@@ -6,23 +6,23 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads the numbers and strings of the format, and not a byte more. No length is trusted: memory is taken as the bytes
- * arrive.
+ * Reads the numbers and strings of the RDB format, without reading ahead. Declared lengths are not trusted: memory is
+ * allocated only as the bytes arrive.
  */
 public final class RdbInput {
-    /** The longest string, as in Redis. */
+    /** The maximum length of a string, as in Redis. */
     static final int LONGEST = 512 << 20;
 
-    // The two highest bits of a length's first byte.
+    // Length encodings that are identified by the two highest bits of the first byte.
     private static final int SHORT = 0;
     private static final int MEDIUM = 1;
     private static final int SPECIAL = 3;
-    // The whole first byte.
+    // Length encodings that are identified by the whole first byte.
     static final int BITS_32 = 0x80;
     static final int BITS_64 = 0x81;
     private static final int COMPRESSED = 0xc3;
 
-    /** What counts for each element, beside its bytes. */
+    /** The overhead that each decoded element counts toward the limit, in addition to its length. */
     private static final int OVERHEAD = 16;
 
     private final InputStream in;
@@ -35,12 +35,17 @@ public final class RdbInput {
         this.in = in;
     }
 
-    /** From now on, what is unpacked may be as large as the longest string. A few bytes can stand for very many. */
+    /**
+     * Limits the size of the data decoded from here on, by default to the maximum string length. A few compressed bytes
+     * can expand to very many.
+     */
     void limit() {
         room = most + OVERHEAD;
     }
 
-    /** The same, or less. */
+    /**
+     * Limits the size of the data decoded from here on to the given number of bytes, at most the maximum string length.
+     */
     void limit(long bytes) {
         most = Math.min(LONGEST, bytes);
         limit();
@@ -50,7 +55,7 @@ public final class RdbInput {
         room = Long.MAX_VALUE;
     }
 
-    /** Counts an element that was unpacked, and returns it. */
+    /** Counts a decoded element toward the size limit, and returns the element. */
     public byte[] counted(byte[] element) throws RdbException {
         room -= element.length + OVERHEAD;
         if (room < 0) {
@@ -66,7 +71,7 @@ public final class RdbInput {
         return RdbException.unsupported("a value that takes more than " + (most >> 20) + " MB in one piece" + why);
     }
 
-    /** How many bytes were read. */
+    /** Returns the number of bytes read so far. */
     public long position() {
         return position;
     }
@@ -75,7 +80,7 @@ public final class RdbInput {
         return checksum.sum();
     }
 
-    /** One byte, from 0 to 255. */
+    /** Reads one unsigned byte. */
     public int next() throws IOException {
         int one = in.read();
         if (one < 0) {
@@ -96,7 +101,7 @@ public final class RdbInput {
         return bytes;
     }
 
-    /** A signed number of this many bytes, the lowest first. */
+    /** Reads a signed little-endian number of the given number of bytes. */
     long littleEndian(int count) throws IOException {
         return Long.reverseBytes(bigEndian(count)) >> (Long.SIZE - Byte.SIZE * count);
     }
@@ -109,7 +114,7 @@ public final class RdbInput {
         return number;
     }
 
-    /** A number of up to 64 bits, without a sign. */
+    /** Reads a length-encoded unsigned number of up to 64 bits. */
     long number() throws IOException {
         return number(next());
     }
@@ -125,7 +130,7 @@ public final class RdbInput {
         throw RdbException.damaged("a length of an unknown form");
     }
 
-    /** How many of something there are. */
+    /** Reads a length-encoded count, which must fit into 63 bits. */
     long count() throws IOException {
         long count = number();
         if (count < 0) {
@@ -134,7 +139,7 @@ public final class RdbInput {
         return count;
     }
 
-    /** A string, in any of its forms. */
+    /** Reads a string in any encoding: raw, integer or compressed. */
     public byte[] string() throws IOException {
         int first = next();
         if (first >> 6 != SPECIAL) {

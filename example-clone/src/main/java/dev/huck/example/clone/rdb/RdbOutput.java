@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 
-/** Writes the numbers and strings of the format. It is called from visitors, so it throws {@link UncheckedIOException}. */
+/**
+ * Writes the numbers and strings of the RDB format. Tree visitors call this class, so it throws
+ * {@link UncheckedIOException}.
+ */
 public final class RdbOutput {
-    /** The version that is written: that of Redis 7.0. */
+    /** The RDB version that the clone writes, which is that of Redis 7.0. */
     static final int VERSION = 10;
 
     private final OutputStream out;
@@ -16,7 +19,7 @@ public final class RdbOutput {
         this.out = out;
     }
 
-    /** The lowest byte of a number. */
+    /** Writes the lowest byte of a number. */
     public void next(int one) {
         checksum.add(one);
         try {
@@ -47,7 +50,7 @@ public final class RdbOutput {
         }
     }
 
-    /** A number of up to 64 bits, without a sign. */
+    /** Writes a length-encoded unsigned number of up to 64 bits. */
     public void number(long number) {
         if (number >>> 6 == 0) {
             next((int) number);
@@ -62,23 +65,23 @@ public final class RdbOutput {
         }
     }
 
-    /** A string. */
+    /** Writes a string, preceded by its length. */
     public void string(byte[] bytes) {
         string(bytes, 0, bytes.length);
     }
 
-    /** A part of an array as a string. */
+    /** Writes a part of an array as a string. */
     public void string(byte[] bytes, int offset, int length) {
         number(length);
         bytes(bytes, offset, length);
     }
 
-    /** The score of a member. */
+    /** Writes the score of a sorted set member as a binary double. */
     public void score(double score) {
         littleEndian(Double.doubleToLongBits(score), Long.BYTES);
     }
 
-    /** The checksum of all that was written. */
+    /** Writes the checksum of all bytes written so far. */
     void finish() {
         littleEndian(checksum.sum(), Long.BYTES);
     }

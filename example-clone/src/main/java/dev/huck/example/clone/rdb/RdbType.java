@@ -1,6 +1,9 @@
 package dev.huck.example.clone.rdb;
 
-/** The first byte of a value. Those that are public are also written: every Redis since 7.0 reads them. */
+/**
+ * The RDB type codes, which form the first byte of a value. The clone writes only the public codes, which every Redis
+ * since 7.0 reads.
+ */
 public final class RdbType {
     public static final int STRING = 0;
     public static final int LIST = 1;
@@ -23,7 +26,10 @@ public final class RdbType {
     public static final int STREAM = 19;
     static final int SET_LISTPACK = 20;
     static final int STREAM_OF_7_2 = 21;
-    /** From here to {@link #LAST_EXPIRING_HASH}: Redis and Valkey have several encodings for them. */
+    /**
+     * The codes from this one to {@link #LAST_EXPIRING_HASH} are the Redis and Valkey encodings of hashes whose fields
+     * have a TTL.
+     */
     static final int FIRST_EXPIRING_HASH = 22;
 
     static final int LAST_EXPIRING_HASH = 25;
@@ -31,7 +37,7 @@ public final class RdbType {
     static final int STREAM_OF_8_8 = 27;
     static final int ARRAY = 28;
 
-    /** Not a value: a library of functions. */
+    /** The opcode of a function library, which is not a value type. */
     public static final int LIBRARY = 245;
 
     private RdbType() {}

@@ -14,11 +14,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Reads a stream. Its entries are in nodes, each a listpack that begins with the fields that most of them have. An entry's id is
- * the distance from that of its node.
+ * Reads a stream in the RDB format. The entries are stored in nodes, and each node is a listpack that starts with the
+ * field names that most of its entries share. An entry's ID is stored as an offset from the ID of its node.
  */
 final class StreamReader {
-    // The flags of an entry.
+    // The flag bits of a stream entry.
     private static final int DELETED = 1;
     static final int SAME_FIELDS = 2;
 
@@ -32,7 +32,7 @@ final class StreamReader {
     }
 
     StreamData read() throws IOException {
-        in.limit(); // Unlike other values, it is kept whole.
+        in.limit(); // The size is limited because a stream, unlike other values, is held in memory as a whole.
         for (long left = in.count(); left > 0; left--) {
             ByteBuffer id = ByteBuffer.wrap(in.string());
             check(id.remaining() == 2 * Long.BYTES);
@@ -44,7 +44,7 @@ final class StreamReader {
         EntryId maxDeleted = EntryId.ZERO;
         long added = entries.size();
         if (type != RdbType.STREAM_OF_5_0) {
-            id(); // That of the first entry.
+            id(); // Skip the ID of the first entry.
             maxDeleted = id();
             added = in.count();
             check(added >= entries.size());
@@ -60,10 +60,10 @@ final class StreamReader {
         return new StreamData(entries, last, maxDeleted, added, groups);
     }
 
-    /** What {@code XADD IDMP} remembers in order to drop repetitions. No command of 7.0 uses it. */
+    /** Skips the deduplication state of {@code XADD IDMP}, which no command of Redis 7.0 uses. */
     private void skipProducers() throws IOException {
-        in.number(); // For how long,
-        in.number(); // and how many.
+        in.number(); // Skip the retention time.
+        in.number(); // Skip the maximum number of remembered IDs.
         for (long producers = in.count(); producers > 0; producers--) {
             in.counted(in.string());
             for (long left = in.count(); left > 0; left--) {
@@ -71,8 +71,8 @@ final class StreamReader {
                 id();
             }
         }
-        in.number(); // How many were added,
-        in.number(); // and dropped.
+        in.number(); // Skip the count of added entries.
+        in.number(); // Skip the count of dropped duplicates.
     }
 
     private EntryId newest() {
@@ -83,7 +83,7 @@ final class StreamReader {
 
     private void node(EntryId base, Listpack node) throws RdbException {
         long count = node.number();
-        node.number(); // How many are deleted.
+        node.number(); // Skip the count of deleted entries.
         List<byte[]> fields = new ArrayList<>();
         for (long left = node.number(); left > 0; left--) {
             fields.add(in.counted(node.next()));
@@ -93,7 +93,7 @@ final class StreamReader {
             long flags = node.number();
             EntryId id = new EntryId(base.millis() + node.number(), base.sequence() + node.number());
             List<byte[]> words = words(node, fields, (flags & SAME_FIELDS) != 0);
-            node.number(); // How many elements the entry has, for reading backwards.
+            node.number(); // Skip the entry's element count, which exists for reading backwards.
             if ((flags & DELETED) == 0) {
                 check(!words.isEmpty() && newest().compareTo(id) < 0);
                 entries.add(new Entry(id, words));
@@ -140,7 +140,10 @@ final class StreamReader {
         return new Group(name, last, read, consumers);
     }
 
-    /** Before 7.0 nobody counted, so it is known only at the ends. */
+    /**
+     * Derives how many entries a group has read. Redis before 7.0 did not store this count, so it is known only at
+     * either end of the stream.
+     */
     private long guessRead(EntryId last, EntryId lastOfStream) {
         if (entries.isEmpty() || last.equals(lastOfStream)) {
             return entries.size();
@@ -152,7 +155,7 @@ final class StreamReader {
     private Consumer consumer(byte[] name, Map<EntryId, Pending> unowned) throws IOException {
         long seen = in.littleEndian(Long.BYTES);
         if (type >= RdbType.STREAM_OF_7_2) {
-            in.littleEndian(Long.BYTES); // When it last got an entry, which no command of 7.0 shows.
+            in.littleEndian(Long.BYTES); // Skip the consumer's last active time, which no command of Redis 7.0 shows.
         }
         List<Pending> own = new ArrayList<>();
         for (long left = in.count(); left > 0; left--) {
@@ -180,6 +183,6 @@ final class StreamReader {
     }
 
     private static RdbException damaged() {
-        return RdbException.damaged("a stream whose parts don't fit together");
+        return RdbException.damaged("an inconsistent stream");
     }
 }

@@ -9,15 +9,15 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 
-/** Writes a stream as {@link RdbType#STREAM}; {@link StreamReader} describes it. */
+/** Writes a stream in the encoding {@link RdbType#STREAM}, which {@link StreamReader} describes. */
 public final class StreamWriter {
-    // A node's limits, as Redis has them by default.
+    // The size limits of a stream node, equal to the defaults of Redis.
     private static final int MOST_ENTRIES = 100;
     private static final int MOST_BYTES = 4_096;
 
     private StreamWriter() {}
 
-    /** Writes what follows the type. */
+    /** Writes the part of a stream value that follows the type byte. */
     public static void write(StreamData stream, RdbOutput out) {
         List<List<Entry>> nodes = nodes(stream.entries());
         out.number(nodes.size());

@@ -7,9 +7,9 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
 
-/** Reads a value in any encoding of Redis 2.6 to 8.8 and of Valkey, and passes it on element by element. */
+/** Reads a value in any RDB encoding of Redis 2.6 to 8.8 or of Valkey, and passes it to a sink element by element. */
 final class ValueReader {
-    /** A node of a list is one long element, or a listpack. */
+    /** A quicklist node is either one large element or a listpack. */
     private static final int PLAIN_NODE = 1;
 
     private static final int PACKED_NODE = 2;
@@ -20,7 +20,7 @@ final class ValueReader {
     private final RdbInput in;
     private final ValueSink sink;
 
-    /** Reads one element, or one pair. */
+    /** Reads one element or one pair of a collection. */
     private interface Step {
         void read() throws IOException;
     }
@@ -63,7 +63,10 @@ final class ValueReader {
         }
     }
 
-    /** What a module has written begins with the name of its type: nine letters of six bits, then ten bits of version. */
+    /**
+     * Returns the error for unsupported module data, naming the module type. The type ID consists of nine six-bit
+     * letters and a ten-bit version.
+     */
     static RdbException module(RdbInput in) throws IOException {
         long id = in.number();
         StringBuilder name = new StringBuilder();
@@ -130,7 +133,10 @@ final class ValueReader {
         return score;
     }
 
-    /** The three highest lengths stand for what has no digits. */
+    /**
+     * Reads a score stored as text. The lengths 253, 254 and 255 stand for NaN, positive infinity and negative
+     * infinity.
+     */
     private double textScore() throws IOException {
         int length = in.next();
         return switch (length) {

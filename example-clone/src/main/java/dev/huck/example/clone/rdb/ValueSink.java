@@ -2,23 +2,26 @@ package dev.huck.example.clone.rdb;
 
 import java.io.IOException;
 
-/** Takes one value as it is read, whatever its encoding was. Only one of the methods is called for it. */
+/**
+ * Receives one RDB value while it is read, independently of its encoding. Only the method for the value's type is
+ * called.
+ */
 public interface ValueSink {
-    /** The value is a string. */
+    /** Receives the value of a string key. */
     void string(byte[] string) throws IOException;
 
-    /** The next element of a list. */
+    /** Receives the next element of a list. */
     void element(byte[] element) throws IOException;
 
-    /** A member of a set. */
+    /** Receives a member of a set. */
     void member(byte[] member) throws IOException;
 
-    /** A field of a hash. */
+    /** Receives a field of a hash, with its value. */
     void field(byte[] field, byte[] value) throws IOException;
 
-    /** A member of a sorted set; its score is a number. */
+    /** Receives a member of a sorted set, with a score that is never NaN. */
     void scored(byte[] member, double score) throws IOException;
 
-    /** The value is a stream. */
+    /** Receives a complete stream. */
     void stream(StreamData stream) throws IOException;
 }

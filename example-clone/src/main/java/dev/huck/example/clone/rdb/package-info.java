@@ -1,2 +1,5 @@
-/** Redis's format for dump files and for the payloads of {@code DUMP}. Nothing here knows how the clone keeps its data. */
+/**
+ * The RDB format of Redis, for dump files and for the payloads of {@code DUMP}. This package does not depend on how the
+ * clone stores its data.
+ */
 package dev.huck.example.clone.rdb;

@@ -19,7 +19,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code FUNCTION}: libraries of functions, which are data like keys. {@link Scripts} calls them. */
+/**
+ * The {@code FUNCTION} subcommands, which manage function libraries. Libraries are replicated like keys, and
+ * {@link Scripts} calls their functions.
+ */
 final class Functions {
     private final Scripts scripts;
     private final Libraries libraries;

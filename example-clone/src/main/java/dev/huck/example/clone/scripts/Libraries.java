@@ -11,12 +11,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All libraries, and which of them has a function. */
+/** The loaded function libraries, indexed by library name and by function name. */
 final class Libraries {
     private Map<String, Library> byName = new TreeMap<>();
     private Map<String, Library> byFunction = new HashMap<>();
 
-    /** In the order of their names. */
+    /** Returns all libraries, ordered by name. */
     Collection<Library> all() {
         return Collections.unmodifiableCollection(byName.values());
     }
@@ -30,7 +30,7 @@ final class Libraries {
         return function.toLowerCase(Locale.ROOT);
     }
 
-    /** Refuses a name that another library has, unless this one replaces it. */
+    /** Throws if a library with this name exists and may not be replaced. */
     void check(String name, boolean replaces) {
         if (!replaces && byName.containsKey(name)) {
             throw new CommandException("ERR Library '" + name + "' already exists");
@@ -38,11 +38,11 @@ final class Libraries {
     }
 
     /**
-     * Adds libraries; all or, if this throws, none.
+     * Adds libraries atomically: if this method throws, no library is added.
      *
-     * @param replaces whether they replace others of their names
-     * @param only whether they replace everything
-     * @throws CommandException if there is another library, or function, of a name
+     * @param replaces whether a library may replace an existing library of the same name
+     * @param only whether all existing libraries are removed first
+     * @throws CommandException if a library name or function name is already in use
      */
     void add(List<Library> more, boolean replaces, boolean only) {
         Map<String, Library> libraries = only ? new TreeMap<>() : new TreeMap<>(byName);
@@ -63,7 +63,7 @@ final class Libraries {
         byFunction = functions;
     }
 
-    /** Returns false if there is none of that name. */
+    /** Removes a library. Returns false if no library has that name. */
     boolean remove(String name) {
         Library removed = byName.remove(name);
         if (removed != null) {

@@ -8,16 +8,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A library of functions.
+ * A library of Lua functions, loaded with {@code FUNCTION LOAD}.
  *
- * @param source its text, as the client has sent it
- * @param functions what it registers
+ * @param source the source code, as the client sent it
+ * @param functions the functions that the library registers
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record Library(String name, byte[] source, List<Function> functions) {
     private static final String NAME = "name=";
 
-    /** The function that a client calls, in whatever case; null if there is none. */
+    /** Returns the function with the given name, ignoring case, or null if the library has no such function. */
     @Nullable
     Function function(String called) {
         return functions.stream()
@@ -27,9 +27,9 @@ record Library(String name, byte[] source, List<Function> functions) {
     }
 
     /**
-     * The first line of a library, such as {@code #!lua name=mylib}.
+     * The parsed first line of a library, such as {@code #!lua name=mylib}.
      *
-     * @param code what follows; it begins with a line break, so that errors name the right line
+     * @param code the source after the first line; it keeps the line break, so that errors report correct line numbers
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Header(String name, byte[] code) {

@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** Libraries as {@code FUNCTION DUMP} of Redis writes them: a {@link Payload} with a mark and a string for each. */
+/**
+ * The format of {@code FUNCTION DUMP} in Redis: a {@link Payload} that holds an opcode and the source code for each
+ * library.
+ */
 final class LibraryDump {
     private LibraryDump() {}
 
@@ -20,7 +23,7 @@ final class LibraryDump {
         }));
     }
 
-    /** Returns the texts. */
+    /** Returns the source code of each library in a dump. */
     static List<byte[]> read(byte[] dump, long mostBytes) {
         Payload.checkIntact(dump);
         RdbInput in = Payload.content(dump, mostBytes);

@@ -10,7 +10,10 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The commands that run a script or a function. */
+/**
+ * The commands that run a script or a function: {@code EVAL}, {@code EVALSHA}, {@code FCALL} and their read-only
+ * variants.
+ */
 enum RunCommand {
     EVAL(Target.SCRIPT, false, "Runs a script."),
     EVAL_RO(Target.SCRIPT, true, "Runs a script that only reads."),
@@ -19,7 +22,7 @@ enum RunCommand {
     FCALL(Target.FUNCTION, false, "Calls a function of a library."),
     FCALL_RO(Target.FUNCTION, true, "Calls a function that only reads.");
 
-    /** What the first argument is. */
+    /** The meaning of the command's first argument: source code, a SHA-1 digest or a function name. */
     enum Target {
         SCRIPT,
         SHA1,
@@ -39,12 +42,12 @@ enum RunCommand {
         this.help = help;
     }
 
-    /** Whether a command is one of these. */
+    /** Whether the command runs a script or a function. */
     static boolean includes(Command command) {
         return NAMES.contains(command.name());
     }
 
-    /** Like Redis's, it does not say that it writes. */
+    /** Returns the command's specification. As in Redis, the specification lacks the {@code write} flag. */
     CommandSpec spec() {
         return CommandSpec.of(lowerCase(this), atLeast(2), "noscript", "stale", "skip_monitor", "no_mandatory_keys")
                 .flags(isReadOnly ? "readonly" : "may_grow")

@@ -17,23 +17,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scripts that {@code EVALSHA} finds. They are replicated, so a client that has loaded one can go on after a change of
- * leader. Of those that only {@code EVAL} has sent, the last are kept.
+ * The scripts that {@code EVALSHA} can run. The cache is replicated, so a loaded script survives a change of leader. Of
+ * the scripts that were only sent with {@code EVAL}, the most recently used are kept.
  */
 public final class ScriptCache {
-    /** How many that {@code EVAL} has sent. */
+    /** The maximum number of cached scripts that were only sent with {@code EVAL}. */
     private static final int SENT = 500;
 
     private final Map<String, Script> loaded = new LinkedHashMap<>();
-    /** The one that was used last comes last. */
+    /** The scripts that were only sent with {@code EVAL}, least recently used first. */
     private final Map<String, Script> sent = new LinkedHashMap<>(16, 0.75f, true);
 
-    /** A script's name: the SHA-1 of its text. */
+    /** Returns the name of a script, which is the SHA-1 digest of its source code. */
     public static String name(byte[] source) {
         try {
             return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(source));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // Every Java has it.
+            throw new IllegalStateException(e); // Every Java runtime provides SHA-1.
         }
     }
 
@@ -64,7 +64,7 @@ public final class ScriptCache {
         sent.clear();
     }
 
-    /** What a snapshot has of them. */
+    /** A copy of the source code of all cached scripts, for a snapshot. */
     public record Image(List<byte[]> loaded, List<byte[]> sent) {
         boolean isEmpty() {
             return loaded.isEmpty() && sent.isEmpty();
@@ -84,7 +84,7 @@ public final class ScriptCache {
         return scripts.values().stream().map(Script::source).toList();
     }
 
-    /** Returns false if the snapshot ends before them. */
+    /** Restores the cache from a snapshot. Returns false if the snapshot has no section for scripts. */
     boolean restore(DataInput in) throws IOException {
         List<byte[]> first;
         try {
@@ -97,7 +97,7 @@ public final class ScriptCache {
         return true;
     }
 
-    /** The number of texts (32 bits), then the length (32 bits) and bytes of each. */
+    /** Writes the number of scripts (32 bits), then the length (32 bits) and bytes of each script. */
     static void write(List<byte[]> sources, DataOutput out) throws IOException {
         out.writeInt(sources.size());
         for (byte[] source : sources) {

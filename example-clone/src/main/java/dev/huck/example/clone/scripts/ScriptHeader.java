@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * What a script says of itself in its first line, such as {@code #!lua flags=no-writes}.
+ * The parsed optional first line of a script, such as {@code #!lua flags=no-writes}.
  *
- * @param flags the words after {@code flags=}
- * @param code what follows; it begins with a line break, so that errors name the right line
+ * @param flags the flags listed after {@code flags=}
+ * @param code the source after the first line; it keeps the line break, so that errors report correct line numbers
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record ScriptHeader(Set<String> flags, byte[] code) {
@@ -20,15 +20,15 @@ record ScriptHeader(Set<String> flags, byte[] code) {
     private static final Set<String> KNOWN =
             Set.of(NO_WRITES, ALLOW_OOM, "allow-stale", "no-cluster", "allow-cross-slot-keys");
 
-    /** Whether a script has such a line. */
+    /** Whether a script starts with a shebang line. */
     static boolean isIn(byte[] source) {
         return source.length >= 2 && source[0] == '#' && source[1] == '!';
     }
 
     /**
-     * Reads the first line.
+     * Parses the shebang line of a script, if the script has such a line.
      *
-     * @throws CommandException if it says what no script may
+     * @throws CommandException if the line names an unknown engine, option or flag
      */
     static ScriptHeader of(byte[] source) {
         if (!isIn(source)) {

@@ -15,12 +15,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 
-/** What a script is given, and may do: the commands of a transaction, one by one. */
+/**
+ * One execution of a script. It supplies the keys and arguments, and runs the script's commands one by one, as in a
+ * transaction.
+ */
 final class ScriptRun implements ScriptEngine.Run {
     /**
-     * What these reply differs between nodes, or belongs to a connection. Redis has few of them in scripts either. They are
-     * named here, not found by their flags: a script can store the error, so it must not depend on which commands a node's engine
-     * and transport declare. Some are declared nowhere.
+     * Commands that scripts may not call, because their replies differ between nodes or depend on a connection. Redis
+     * forbids most of them in scripts too. They are listed by name, not found by flag: a script can store the error, so
+     * the error must not depend on which commands a node's engine and transport declare. Some of these commands are not
+     * implemented at all.
      */
     private static final Set<String> NODE = Set.of(
             "acl",
@@ -53,7 +57,7 @@ final class ScriptRun implements ScriptEngine.Run {
             "unsubscribe",
             "wait");
 
-    /** The most that an element weighs beside its bytes. */
+    /** An upper bound on the memory overhead of one stored element. */
     private static final int ELEMENT = 128;
 
     private final WriteContext context;
@@ -65,14 +69,15 @@ final class ScriptRun implements ScriptEngine.Run {
     private final Room.Tally published;
     private final List<byte[]> keys = new ArrayList<>();
     private final List<byte[]> arguments = new ArrayList<>();
-    /** What the data may weigh without a check. */
+    /** The data size up to which the script may grow the data without a memory check. */
     private final long expected;
 
     /**
-     * Creates the object.
+     * Creates an invocation from an {@code EVAL} or {@code FCALL} command.
      *
-     * @param eval has the number of keys as its second argument, then these and others
-     * @param isReadOnly whether it must not write
+     * @param eval the command, whose second argument is the number of keys, followed by the keys and the other
+     *     arguments
+     * @param isReadOnly whether the script is forbidden to write
      */
     ScriptRun(
             WriteContext context,
@@ -141,11 +146,14 @@ final class ScriptRun implements ScriptEngine.Run {
         table.run(context, command, reply);
     }
 
-    /** A script that only moves data or stores its arguments is left to the engine like any other write, and is not stopped halfway. */
+    /**
+     * Checks the memory for one command of the script. A script that only moves data or stores its own arguments passes
+     * this check, like any other write, and so is not stopped halfway.
+     */
     private void count(CommandSpec spec, Command command) {
         if (spec.flags().contains("denyoom")) {
             room.takeMore(room.weight() - expected, command.encodedLength());
-        } else if (spec.flags().contains("pubsub")) { // Messages are kept until the script ends.
+        } else if (spec.flags().contains("pubsub")) { // Published messages stay in memory until the script ends.
             published.add((long) command.length(0) + command.length(1));
         }
     }

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Whether this process can run scripts. The language is a part that may be left out, and does not exist for every system. */
+/**
+ * Finds the Lua engine, if this process has one. The engine is an optional module and is not available on every
+ * platform.
+ */
 public final class ScriptSupport {
     private static final Logger LOG = LoggerFactory.getLogger(ScriptSupport.class);
     private static final @Nullable ScriptEngineProvider LUA = find();
@@ -20,7 +23,7 @@ public final class ScriptSupport {
         return LUA != null;
     }
 
-    /** Opens an engine for a machine. */
+    /** Opens a script engine for one state machine. */
     static ScriptEngine open() throws IOException {
         if (LUA == null) {
             throw new IOException("this node can't run scripts");

@@ -15,19 +15,22 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The user whose script is running. What a script calls is only known when it is applied, so the script of a user with limited rights
- * is in the log as {@code script-as user EVAL …}. The client's node puts the name there. The command is internal, so only those can
- * send it themselves who may do everything anyway.
+ * Checks the commands of a script against the ACL of its user. The commands that a script calls are known only when it
+ * is applied, so the client's node logs the script of a restricted user as {@code script-as user EVAL …}. That command
+ * is internal, so only unrestricted users can send it directly.
  */
 public final class ScriptUser {
     private static final String AS = "script-as";
     private static final String DENIED = "ERR The user executing the script can't ";
 
     private CommandTable commands = CommandTable.EMPTY;
-    /** Null for one who may do everything. */
+    /** The name of the user whose script is running; null for an unrestricted user. */
     private @Nullable String name;
 
-    /** Returns what has to be in the log in place of a client's command; null if that can stay as it is. */
+    /**
+     * Returns the {@code script-as} command to log instead of a restricted user's script, or null if the client's
+     * command needs no wrapper.
+     */
     public static @Nullable Command withName(Caller caller, Command command) {
         String user = RunCommand.includes(command) ? caller.limitedUser() : null;
         if (user == null) {
@@ -43,7 +46,7 @@ public final class ScriptUser {
     }
 
     void declare(CommandTable.Builder table) {
-        // Like EVAL, it does not say that it writes.
+        // Like EVAL, this command lacks the write flag.
         table.write(AS, atLeast(2), this::run, spec -> CommandSpec.of(AS, atLeast(2), "internal", "may_grow")
                 .keys(KeySpec.counted(4).access("RW", "access", "update"))
                 .check(this::checkCarried)
@@ -54,7 +57,7 @@ public final class ScriptUser {
                         "[word ...]"));
     }
 
-    /** Sets the commands that run scripts. */
+    /** Sets the table that contains the commands which run scripts. */
     void consistOf(CommandTable table) {
         commands = table;
     }
@@ -78,9 +81,9 @@ public final class ScriptUser {
     }
 
     /**
-     * Checks a command that the script is about to run.
+     * Checks the user's permission for a command that the script is about to run.
      *
-     * @throws CommandException if its user may not
+     * @throws CommandException if the user may not run the command
      */
     void check(WriteContext context, Command command) {
         if (name == null) {
@@ -98,7 +101,7 @@ public final class ScriptUser {
         }
     }
 
-    /** Answers {@code redis.acl_check_cmd}. */
+    /** Implements {@code redis.acl_check_cmd}: whether the script's user may run the command. */
     boolean may(WriteContext context, Command command) {
         Permission permission = context.permission(name, command, false);
         if (permission == Permission.UNKNOWN_COMMAND) {

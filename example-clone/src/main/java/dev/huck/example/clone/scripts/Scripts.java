@@ -31,7 +31,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** {@code EVAL} and what belongs to it. A script is one entry of the log, and runs on every node. */
+/** {@code EVAL}, {@code FCALL}, {@code SCRIPT} and their variants. A script is one log entry and runs on every node. */
 public final class Scripts {
     private static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
 
@@ -89,13 +89,13 @@ public final class Scripts {
         }
     }
 
-    /** Sets the commands that scripts can call. */
+    /** Sets the table of the commands that scripts can call. */
     public void consistOf(CommandTable table) {
         commands = table;
         user.consistOf(table);
     }
 
-    /** Refuses scripts that can't run, before they are in the log. */
+    /** Refuses a script before it is proposed if some member can't run scripts. */
     public void route(Applier applier, Command command) {
         Caller caller = applier.caller();
         if (caller == Caller.NONE
@@ -105,7 +105,10 @@ public final class Scripts {
         Upgrade.routeScript(caller.version(), command);
     }
 
-    /** Lets a client's script say whose it is, if that matters. Returns false if the command stays as it is. */
+    /**
+     * Replaces the script of a restricted user with a command that includes the user's name. Returns false if the
+     * command is unchanged.
+     */
     public static boolean replace(Applier applier, Command command) {
         Caller caller = applier.caller();
         Command named = caller == Caller.NONE ? null : ScriptUser.withName(caller, command);
@@ -115,7 +118,7 @@ public final class Scripts {
         return named != null;
     }
 
-    /** The lines of {@code INFO memory}. */
+    /** Returns the script-related fields of {@code INFO memory}. */
     public Map<String, String> info() {
         Map<String, String> lines = new LinkedHashMap<>();
         lines.put("number_of_cached_scripts", Integer.toString(cache.size()));
@@ -129,7 +132,7 @@ public final class Scripts {
     }
 
     private static void checkEval(Command eval, RunCommand kind) {
-        if (kind.target == Target.SHA1 && eval.string(0).length() != 40) { // Redis looks no further.
+        if (kind.target == Target.SHA1 && eval.string(0).length() != 40) { // Redis reports this error before it validates the other arguments.
             throw new CommandException(NO_SCRIPT);
         }
         checkKeys(eval);
@@ -199,7 +202,7 @@ public final class Scripts {
         if (library == null || function == null) {
             throw new CommandException("ERR Function not found");
         }
-        checkKeysOfCall(command); // In Redis's order.
+        checkKeysOfCall(command); // Redis also checks the keys only after it has found the function.
         boolean mayOnlyRead = function.flags().contains(ScriptHeader.NO_WRITES);
         if (isReadOnly && !mayOnlyRead) {
             throw new CommandException("ERR Can not execute a script with write flag using *_ro command.");
@@ -220,7 +223,7 @@ public final class Scripts {
         void run() throws IOException;
     }
 
-    /** Its commands don't wait, and nobody's command gets in between. */
+    /** Runs a script like a transaction: its commands never block, and no other client's command runs in between. */
     private void alone(Body script) throws IOException {
         boolean before = queues.inTransaction();
         int selected = database.selected();
@@ -237,7 +240,7 @@ public final class Scripts {
         return new Script(ScriptCache.name(library), Library.Header.of(library).code());
     }
 
-    /** Loads a library to see which functions it has. */
+    /** Loads a library into the script engine to find the functions that it registers. */
     Library library(byte[] source) throws IOException {
         String name = Library.Header.of(source).name();
         List<Function> functions = engine().functions(code(source));
@@ -270,9 +273,12 @@ public final class Scripts {
         reply.ok();
     }
 
-    /** What a snapshot has of scripts and functions. */
+    /** A copy of the cached scripts and the function libraries, for a snapshot. */
     public record Image(ScriptCache.Image cache, List<byte[]> libraries) {
-        /** After the keys, and only if there is anything or something follows: the first release reads snapshots without. */
+        /**
+         * Writes the snapshot section that follows the keys. An empty last section is omitted, so that the first
+         * release can read the snapshot.
+         */
         public void write(DataOutput out, boolean isFollowed) throws IOException {
             if (isFollowed || !cache.isEmpty() || !libraries.isEmpty()) {
                 cache.write(out);

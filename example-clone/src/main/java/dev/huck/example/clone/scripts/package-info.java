@@ -1,2 +1,2 @@
-/** Scripts and libraries of functions; the language is a module of its own. */
+/** Commands for scripts and function libraries. The Lua engine is a separate module. */
 package dev.huck.example.clone.scripts;

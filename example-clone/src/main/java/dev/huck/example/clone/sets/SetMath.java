@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/** Intersections, unions and differences of sets. */
+/** Commands for intersections, unions and differences of sets. */
 public final class SetMath {
     private static final Value.Kind KIND = Value.Kind.SET;
 
@@ -56,7 +56,7 @@ public final class SetMath {
                     members.forEach(reply::bulk);
                 },
                 spec -> spec.keys(1, -1, 1).help("Returns " + what + ".", "key ..."));
-        String access = name.equals("sinter") ? "RW" : "OW"; // As Redis describes it.
+        String access = name.equals("sinter") ? "RW" : "OW"; // The access flags match those that Redis reports.
         table.write(
                 name + "store",
                 atLeast(2),
@@ -94,9 +94,9 @@ public final class SetMath {
     }
 
     /**
-     * The members that all have.
+     * Returns the members that are in all of the sets.
      *
-     * @param most how many are enough; 0 for all
+     * @param most the number of members at which to stop; 0 for no limit
      */
     private List<byte[]> intersection(List<Fields> sets, long most) {
         List<Fields> sorted =

@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Commands for a single set, which is a map without values. */
+/** Commands that add, remove and read the members of a set, which is stored as a map with empty values. */
 public final class Sets {
     static final byte[] NOTHING = {};
 
@@ -105,7 +105,7 @@ public final class Sets {
         byte[] member = command.bytes(2);
         Value source = database.find(context, from);
         if (source == null) {
-            reply.integer(0); // Whatever the other one is.
+            reply.integer(0); // As in Redis, the type of the destination is not checked in this case.
             return;
         }
         Value target = database.find(context, to);

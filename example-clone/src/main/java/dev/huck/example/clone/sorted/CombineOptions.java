@@ -6,7 +6,7 @@ import dev.huck.raft.api.CommandException;
 import java.util.Arrays;
 import java.util.function.DoubleBinaryOperator;
 
-/** What follows the keys in {@code ZUNION} and its like. */
+/** The options that follow the keys in {@code ZUNION}, {@code ZINTER}, {@code ZDIFF} and their variants. */
 final class CombineOptions {
     private final double[] weights;
     private DoubleBinaryOperator aggregate = CombineOptions::sum;
@@ -19,9 +19,9 @@ final class CombineOptions {
     }
 
     /**
-     * Where the keys are.
+     * Returns the positions of the input keys among the arguments.
      *
-     * @param at the argument that is their number
+     * @param at the index of the {@code numkeys} argument
      */
     static NumKeys keys(Command command, int at) {
         long count = command.integer(at);
@@ -47,7 +47,7 @@ final class CombineOptions {
         return options;
     }
 
-    /** Takes an option, and returns how many arguments it has. */
+    /** Parses one option, and returns the number of arguments that the option consumed. */
     private int take(Command command, int at) {
         int rest = command.count() - at;
         boolean hasWeights = !command.name().startsWith("zdiff");
@@ -73,7 +73,7 @@ final class CombineOptions {
             return CombineOptions::sum;
         }
         if (command.is(at, "min")) {
-            return (one, other) -> other < one ? other + 0.0 : one; // Unlike Math.min, it ignores NaN.
+            return (one, other) -> other < one ? other + 0.0 : one; // Unlike Math.min, this comparison ignores NaN.
         }
         if (command.is(at, "max")) {
             return (one, other) -> other > one ? other + 0.0 : one;
@@ -85,7 +85,7 @@ final class CombineOptions {
         return number(one + other);
     }
 
-    /** Infinity less itself, and infinity times zero, count as zero. */
+    /** Replaces NaN, the result of infinity minus infinity or infinity times zero, with zero. */
     static double number(double result) {
         return Double.isNaN(result) ? 0 : result + 0.0;
     }
@@ -94,7 +94,7 @@ final class CombineOptions {
         return weights[key];
     }
 
-    /** The score of a member that has two. */
+    /** Combines two scores of the same member with the {@code AGGREGATE} function. */
     double aggregate(double one, double other) {
         return aggregate.applyAsDouble(one, other);
     }
@@ -103,7 +103,7 @@ final class CombineOptions {
         return withScores;
     }
 
-    /** How many members are enough; 0 for all. */
+    /** Returns the number of members at which {@code ZINTERCARD} may stop; 0 for no limit. */
     long limit() {
         return limit;
     }

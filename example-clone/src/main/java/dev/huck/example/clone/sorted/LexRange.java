@@ -5,14 +5,15 @@ import dev.huck.raft.api.CommandException;
 import java.util.Arrays;
 import java.util.List;
 
-/** The members from one text to another, if all have the same score. */
+/** A lexicographic range of sorted set members, which is meaningful only if all members have the same score. */
 record LexRange(Bound min, Bound max) implements Selection {
 
     /**
-     * An end of the range.
+     * The lower or upper bound of a lexicographic range.
      *
-     * @param sign {@code -} for the beginning, {@code +} for the end, {@code [} for a text and {@code (} for what is beyond it
-     * @param text empty for the beginning and the end
+     * @param sign {@code -} for negative infinity, {@code +} for positive infinity, {@code [} for an inclusive bound
+     *     and {@code (} for an exclusive bound
+     * @param text the string to compare members with; empty for an infinite bound
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Bound(char sign, byte[] text) {
@@ -25,7 +26,10 @@ record LexRange(Bound min, Bound max) implements Selection {
             return new Bound(sign, Arrays.copyOfRange(bound, 1, bound.length));
         }
 
-        /** Negative if a member is before it, positive if it is after. */
+        /**
+         * Returns a negative number if the member sorts before this bound, and a positive number if it sorts after the
+         * bound.
+         */
         int compare(byte[] member) {
             return switch (sign) {
                 case '-' -> 1;
@@ -34,7 +38,7 @@ record LexRange(Bound min, Bound max) implements Selection {
             };
         }
 
-        /** Where it is among members of the same score. */
+        /** Returns the position of this bound in the score order, among members with the given score. */
         byte[] place(double score, boolean after) {
             if (sign == '-' || sign == '+') {
                 return ScoreRange.place(score, sign == '+');
@@ -72,7 +76,10 @@ record LexRange(Bound min, Bound max) implements Selection {
         return order < 0 || (order == 0 && max.sign != '(');
     }
 
-    /** Such a range makes no sense if scores differ, but Redis returns something: the first members that fit, as far as they do. */
+    /**
+     * Searches linearly if the scores differ. The range is then ill-defined, but Redis returns the first consecutive
+     * run of members within the bounds.
+     */
     private Range search(List<SortedMembers.Member> all, boolean fromEnd) {
         int last = all.size() - 1;
         if (!isFromMin(all.get(last)) || !isUpToMax(all.get(0))) {

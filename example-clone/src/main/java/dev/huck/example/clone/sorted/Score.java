@@ -8,24 +8,24 @@ import java.math.RoundingMode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** The scores of sorted sets: as numbers, as text, and as eight bytes that have the order of the numbers. */
+/** Converts sorted set scores between numbers, text, and eight bytes that sort in numeric order. */
 public final class Score {
-    /** With these, numbers are written as C does with {@code %.17g}. */
+    /** The precision and rounding with which C's {@code %.17g} formats numbers. */
     private static final MathContext DIGITS = new MathContext(17, RoundingMode.HALF_EVEN);
 
-    /** All whole numbers below it have at most 15 digits, and so are exact and written as they are. */
+    /** Integers below this limit have at most 15 digits, so they are exact and are printed without an exponent. */
     private static final double EXACT = 1e15;
 
     private Score() {}
 
     public static byte[] encode(double score) {
-        long bits = Double.doubleToLongBits(score + 0.0); // Minus zero becomes zero.
+        long bits = Double.doubleToLongBits(score + 0.0); // Adding 0.0 turns negative zero into zero.
         return ByteBuffer.allocate(Long.BYTES)
                 .putLong(bits < 0 ? ~bits : bits ^ Long.MIN_VALUE)
                 .array();
     }
 
-    /** The number that begins at an offset. */
+    /** Decodes the score that starts at an offset. */
     public static double decode(byte[] bytes, int offset) {
         long ordered = ByteBuffer.wrap(bytes).getLong(offset);
         return Double.longBitsToDouble(ordered < 0 ? ordered ^ Long.MIN_VALUE : ~ordered);
@@ -53,15 +53,18 @@ public final class Score {
                 + Math.abs(exponent);
     }
 
-    /** As Redis keeps it in a small sorted set, which {@code ZSCAN} shows: larger whole numbers have no exponent. */
+    /**
+     * Formats a score as {@code ZSCAN} shows it for a small sorted set in Redis, where even large integers have no
+     * exponent.
+     */
     public static String packedText(double score) {
         return score == (long) score && Math.abs(score) <= 0x1p62 ? Long.toString((long) score) : text(score);
     }
 
     /**
-     * Reads a number as C does.
+     * Parses a score as C's {@code strtod} does.
      *
-     * @throws CommandException if the text is anything else
+     * @throws CommandException if the text is not a valid number
      */
     public static double parse(byte[] text) {
         return parse(text, "ERR value is not a valid float");

@@ -7,12 +7,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The members from one score to another.
+ * A range of sorted set members between two scores.
  *
- * @param min the first score
- * @param withoutMin whether members with exactly this score are left out
- * @param max the last score
- * @param withoutMax whether members with exactly this score are left out
+ * @param min the lower bound
+ * @param withoutMin whether the lower bound is exclusive
+ * @param max the upper bound
+ * @param withoutMax whether the upper bound is exclusive
  */
 record ScoreRange(double min, boolean withoutMin, double max, boolean withoutMax) implements Selection {
 
@@ -24,7 +24,9 @@ record ScoreRange(double min, boolean withoutMin, double max, boolean withoutMax
         return bound.length > 0 && bound[0] == '(';
     }
 
-    /** Here C's function decides alone: it skips leading blanks, and takes nothing for 0. */
+    /**
+     * Parses a bound like a plain call of C's {@code strtod}: leading whitespace is skipped, and an empty string is 0.
+     */
     private static double score(byte[] bound) {
         int from = isOpen(bound) ? 1 : 0;
         String text = new String(bound, from, bound.length - from, StandardCharsets.ISO_8859_1);
@@ -40,7 +42,7 @@ record ScoreRange(double min, boolean withoutMin, double max, boolean withoutMax
         return Selection.between(members.rank(place(min, withoutMin)), members.rank(place(max, !withoutMax)));
     }
 
-    /** Before or after all members with a score. */
+    /** Returns a key that sorts just before, or just after, all members with the given score. */
     static byte[] place(double score, boolean after) {
         byte[] place = Score.encode(score);
         return after

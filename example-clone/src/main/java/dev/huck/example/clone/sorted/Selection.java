@@ -3,19 +3,19 @@ package dev.huck.example.clone.sorted;
 import dev.huck.example.clone.data.Range;
 import dev.huck.raft.api.Command;
 
-/** Which members of a sorted set a client means by two arguments. */
+/** A range of sorted set members that a client specifies by rank, by score or lexicographically. */
 @FunctionalInterface
 interface Selection {
-    /** Where they are; in the order of the scores also if the client counts from the end. */
+    /** Returns the ranks of the selected members, in ascending score order even if the client counts from the end. */
     Range in(SortedMembers members, boolean fromEnd);
 
-    /** What the two arguments are. */
+    /** Whether the two bounds of a range are ranks, scores or strings. */
     enum By {
         RANK,
         SCORE,
         LEX;
 
-        /** Reads the arguments that say where the selection begins and ends. */
+        /** Parses the two arguments that are the bounds of the range. */
         Selection of(Command command, int min, int max) {
             return switch (this) {
                 case RANK -> byRank(command.integer(min), command.integer(max));
@@ -32,7 +32,7 @@ interface Selection {
         };
     }
 
-    /** The positions from one (inclusive) to another (exclusive). */
+    /** Returns the ranks between {@code from} (inclusive) and {@code to} (exclusive). */
     static Range between(long from, long to) {
         return new Range(from, Math.max(0, to - from));
     }

@@ -12,16 +12,16 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted set that a command works on: the score of each member, and the members in the order of these. After a change the key has
- * to store its {@link #scores} again.
+ * A sorted set that is opened for one command: a map from member to score, and an index of the members in score order.
+ * After a change, the caller must store {@link #scores} at the key again.
  *
- * <p>Small ones are stored without the order, which is quickly found.
+ * <p>A small sorted set is stored without the index, and is sorted on demand.
  */
 public final class SortedMembers {
     private static final byte[] FIRST = {};
     private static final int FEW = 128;
 
-    /** A member with its score. */
+    /** A sorted set member with its score. */
     public @SuppressWarnings("ArrayRecordComponent") // never compared
     record Member(byte[] name, double score) {
         private static Member of(byte[] place) {
@@ -31,9 +31,9 @@ public final class SortedMembers {
 
     private final Elements elements;
     private final Fields scores;
-    /** Each member after its score; null while the scores are packed. */
+    /** The index whose keys are a score followed by a member; null while the sorted set is packed. */
     private @Nullable Region order;
-    /** The same for packed scores; null if it is not known. */
+    /** The cached score order of a packed sorted set; null until it is computed. */
     private byte @Nullable [][] packedOrder;
 
     public SortedMembers(Elements elements, Fields scores) {
@@ -52,7 +52,7 @@ public final class SortedMembers {
         return scores.size();
     }
 
-    /** The score of a member, or null. */
+    /** Returns the score of a member, or null if the member does not exist. */
     @Nullable
     public Double score(byte[] member) {
         byte[] score = scores.get(member);
@@ -89,7 +89,7 @@ public final class SortedMembers {
         return places;
     }
 
-    /** Returns whether there was such a member. */
+    /** Removes a member, and returns whether the member existed. */
     boolean remove(byte[] member) {
         byte[] old = scores.remove(member);
         packedOrder = null;
@@ -99,7 +99,7 @@ public final class SortedMembers {
         return old != null;
     }
 
-    /** The number of members that come before a place. */
+    /** Returns the number of members that sort before the given key in score order. */
     public long rank(byte[] place) {
         if (order != null) {
             return order.rank(place);
@@ -108,19 +108,22 @@ public final class SortedMembers {
         return found < 0 ? -found - 1 : found;
     }
 
-    /** A score and a member as one string that has their order. */
+    /** Concatenates an encoded score and a member into a key that sorts by score, then by member. */
     static byte[] place(byte[] score, byte[] member) {
         byte[] place = Arrays.copyOf(score, score.length + member.length);
         System.arraycopy(member, 0, place, score.length, member.length);
         return place;
     }
 
-    /** Members in order. */
+    /** Returns the members in a range of ranks, in score order. */
     public List<Member> members(Range range) {
         return members(range, elements.tally()::add);
     }
 
-    /** Removes members by their positions, a few at a time, as it has to work when memory is short. */
+    /**
+     * Removes the members in a range of ranks. It works in small batches, because removal must succeed even when memory
+     * is short.
+     */
     void remove(Range range) {
         for (long left = range.count(); left > 0; left -= FEW) {
             members(new Range(range.from(), Math.min(left, FEW)), place -> place)

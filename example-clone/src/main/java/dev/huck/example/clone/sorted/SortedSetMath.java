@@ -21,7 +21,10 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Unions, intersections and differences of sorted sets. Sets may be among them; their members have the score 1. */
+/**
+ * Commands for unions, intersections and differences of sorted sets. An input may also be a plain set, whose members
+ * have the score 1.
+ */
 public final class SortedSetMath {
     private static final byte[] FIRST = {};
 
@@ -38,10 +41,10 @@ public final class SortedSetMath {
     }
 
     /**
-     * One of the sets.
+     * One input set of a union, intersection or difference.
      *
-     * @param fields its members, maybe with their scores
-     * @param weight the factor for scores
+     * @param fields the members, with their scores if the input is a sorted set
+     * @param weight the factor by which the scores are multiplied
      */
     private record Source(Fields fields, boolean hasScores, double weight) {
         double score(byte[] bytes, int offset) {
@@ -52,7 +55,10 @@ public final class SortedSetMath {
             return weight * (hasScores ? Score.decode(bytes, offset) : 1);
         }
 
-        /** The score of a member, or null. As in Redis, infinity with a weight of 0 is not a number yet. */
+        /**
+         * Returns the weighted score of a member, or null if the member is absent. As in Redis, infinity with weight 0
+         * is still NaN at this point.
+         */
         @Nullable
         Double score(byte[] member) {
             byte[] score = fields.get(member);
@@ -60,7 +66,7 @@ public final class SortedSetMath {
         }
     }
 
-    /** How the members of the result are found. */
+    /** A union, intersection or difference, which computes the result's members and scores from the inputs. */
     private interface Operation extends BiFunction<List<Source>, CombineOptions, Map<byte[], Double>> {}
 
     private record Result(List<SortedMembers.Member> members, CombineOptions options) {}
@@ -116,14 +122,14 @@ public final class SortedSetMath {
         SortedSets.write(reply, result.members, result.members.size(), result.options.withScores());
     }
 
-    /** Runs an operation. As in Redis, wrong types are noticed before wrong options. */
+    /** Runs a set operation. As in Redis, a key of the wrong type is reported before an invalid option. */
     private Result combine(ReadContext context, Command command, int at, Operation operation) {
         NumKeys keys = CombineOptions.keys(command, at);
         List<@Nullable Value> values = new ArrayList<>();
         for (int i = keys.first(); i < keys.end(); i++) {
             Value value = database.find(context, command.bytes(i));
             if (value != null && value.kind() != Value.Kind.SET) {
-                value.content(Value.Kind.ZSET); // throws the error
+                value.content(Value.Kind.ZSET); // throws WRONGTYPE unless the value is a sorted set
             }
             values.add(value);
         }
@@ -140,7 +146,7 @@ public final class SortedSetMath {
         return new Result(members, options);
     }
 
-    /** Sums are calculated in this order, as the last digits depend on it. */
+    /** Sorts the inputs by size. Redis adds scores in this order, and the rounding of the sum depends on the order. */
     private static List<Source> smallestFirst(List<Source> sources) {
         return sources.stream()
                 .sorted(Comparator.comparingLong(source -> source.fields.size()))

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Commands that take the members with the lowest or highest scores, and may wait for one. */
+/** Commands that pop the sorted set members with the lowest or highest scores, including the blocking variants. */
 public final class SortedSetPops {
     private static final Value.Kind KIND = Value.Kind.ZSET;
     private static final KeySpec TAKEN = KeySpec.at(1).access("RW", "access", "delete");
@@ -141,7 +141,7 @@ public final class SortedSetPops {
         return List.of(Score.text(member.score()).getBytes(StandardCharsets.US_ASCII), member.name());
     }
 
-    /** A member that has been added again meanwhile keeps its new score. */
+    /** Restores popped members. A member that has been added again in the meantime keeps its new score. */
     private void putBack(WriteContext context, byte[] key, @Nullable Value old, List<byte[]> scoresAndNames) {
         if (scoresAndNames.size() % 2 != 0) {
             throw CommandException.syntax();

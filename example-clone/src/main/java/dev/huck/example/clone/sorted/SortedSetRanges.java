@@ -14,7 +14,10 @@ import dev.huck.raft.api.WriteContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Commands for the members of a sorted set from one position, score or text to another. */
+/**
+ * Commands that read, count, store or remove a range of sorted set members, selected by rank, by score or
+ * lexicographically.
+ */
 public final class SortedSetRanges {
     private final Database database;
     private final SortedSets sets;

@@ -16,7 +16,7 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import org.jspecify.annotations.Nullable;
 
-/** Commands for members of a single sorted set. */
+/** Commands that add, remove and look up individual members of a sorted set. */
 public final class SortedSets {
     private static final Value.Kind KIND = Value.Kind.ZSET;
 
@@ -75,7 +75,7 @@ public final class SortedSets {
                 spec -> spec.keys(1, 1, 1).flags("fast").help(help, "key", "member"));
     }
 
-    /** The sorted set at a key; an empty one if the key does not exist. */
+    /** Returns the sorted set at a key, or an empty sorted set if the key does not exist. */
     public static SortedMembers find(Database database, ReadContext context, byte[] key) {
         return of(database, database.find(context, key));
     }
@@ -115,9 +115,9 @@ public final class SortedSets {
     }
 
     /**
-     * Stores a sorted set after a change.
+     * Stores a changed sorted set, and wakes blocked clients if the key is new.
      *
-     * @param old null if there was none
+     * @param old the previous value of the key; null if the key did not exist
      */
     void store(WriteContext context, byte[] key, @Nullable Value old, SortedMembers members) {
         database.store(context, key, old, KIND, members.scores());
@@ -126,7 +126,7 @@ public final class SortedSets {
         }
     }
 
-    /** Stores a new sorted set, whatever is there. Returns its size. */
+    /** Replaces any value of a key with a new sorted set, and returns the size of that set. */
     public long replace(WriteContext context, byte[] key, Iterable<SortedMembers.Member> members) {
         Room.Tally tally = database.room().tally();
         members.forEach(member -> tally.add(member.name()));
@@ -201,7 +201,7 @@ public final class SortedSets {
                 member -> scoreOrNil(reply, members.score(member)));
     }
 
-    /** Replies members, and their scores if they are wanted. */
+    /** Writes members to the reply, with their scores if requested. */
     static void write(Reply reply, Iterable<SortedMembers.Member> members, int count, boolean withScores) {
         if (withScores) {
             reply.pairs(count);

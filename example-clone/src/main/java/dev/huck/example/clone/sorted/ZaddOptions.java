@@ -8,26 +8,26 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is between the key and the first score in {@code ZADD}.
+ * The parsed options of {@code ZADD}, which stand between the key and the first score.
  *
- * @param first the argument that is the first score
- * @param given the options
+ * @param first the index of the first score argument
+ * @param given the options that the client sent
  */
 public record ZaddOptions(int first, Set<Option> given) {
 
-    /** The options, by their names. */
+    /** The option keywords of {@code ZADD}. */
     public enum Option {
-        /** A member must not be there. */
+        /** Only adds new members, and never updates a score. */
         NX,
-        /** A member must be there. */
+        /** Only updates existing members, and never adds a member. */
         XX,
-        /** Scores may only grow. */
+        /** Updates a score only if the new score is greater. */
         GT,
-        /** Scores may only shrink. */
+        /** Updates a score only if the new score is less. */
         LT,
-        /** The reply counts changed scores, too. */
+        /** The reply counts members with a changed score as well as new members. */
         CH,
-        /** The score is added to the old one, and the reply is the sum. */
+        /** Adds the given number to the member's score, and replies with the sum. */
         INCR;
 
         private static @Nullable Option at(Command zadd, int argument) {
@@ -40,7 +40,7 @@ public record ZaddOptions(int first, Set<Option> given) {
         }
     }
 
-    /** Reads the options and checks the scores. {@code ZINCRBY} is the same with {@code INCR}. */
+    /** Parses the options and validates the scores. {@code ZINCRBY} is treated as {@code ZADD} with {@code INCR}. */
     public static ZaddOptions of(Command zadd) {
         Set<Option> given = EnumSet.noneOf(Option.class);
         if (zadd.name().equals("zincrby")) {
@@ -79,18 +79,18 @@ public record ZaddOptions(int first, Set<Option> given) {
     }
 
     /**
-     * The new score of a member.
+     * Computes the new score of a member according to the options.
      *
-     * @param old null if it is not there
-     * @param number what the command says
-     * @return null if the member is left as it is
+     * @param old the current score; null if the member does not exist
+     * @param number the score or increment in the command
+     * @return null if the options leave the member unchanged
      */
     @Nullable
     Double score(@Nullable Double old, double number) {
         if (old == null ? has(Option.XX) : has(Option.NX)) {
             return null;
         }
-        double score = (old != null && has(Option.INCR) ? old + number : number) + 0.0; // Minus zero becomes zero.
+        double score = (old != null && has(Option.INCR) ? old + number : number) + 0.0; // Adding 0.0 turns negative zero into zero.
         if (Double.isNaN(score)) {
             throw new CommandException("ERR resulting score is not a number (NaN)");
         }

@@ -7,13 +7,13 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code ZRANGE} and its like are to return. */
+/** The parsed arguments of {@code ZRANGE} and its variants. */
 final class ZrangeOptions {
     private Selection.@Nullable By by;
     private @Nullable Boolean fromEnd;
     private boolean withScores;
     private long offset;
-    /** Negative for all. */
+    /** The maximum number of members to return; negative for no limit. */
     private long limit = -1;
 
     private Selection selection = (members, isFromEnd) -> new Range(0, 0);
@@ -24,11 +24,11 @@ final class ZrangeOptions {
     }
 
     /**
-     * Reads the arguments.
+     * Parses the arguments of a range command.
      *
-     * @param key the argument that is the key
-     * @param by what the command selects by; null if options say it
-     * @param fromEnd whether it counts from the end; null if an option says it
+     * @param key the index of the key argument
+     * @param by the range type that the command name implies; null if an option selects the type
+     * @param fromEnd whether the command name implies reverse order; null if the {@code REV} option decides
      */
     static ZrangeOptions of(Command zrange, int key, Selection.@Nullable By by, @Nullable Boolean fromEnd) {
         ZrangeOptions options = new ZrangeOptions(by, fromEnd);
@@ -40,7 +40,7 @@ final class ZrangeOptions {
         return options;
     }
 
-    /** Takes an option, and returns how many arguments it has. */
+    /** Parses one option, and returns the number of arguments that the option consumed. */
     private int take(Command zrange, int at, boolean stores) {
         if (!stores && zrange.is(at, "withscores")) {
             withScores = true;

@@ -1,2 +1,2 @@
-/** Sorted sets and their commands. */
+/** The sorted set data type and its commands. */
 package dev.huck.example.clone.sorted;

@@ -6,13 +6,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The arguments of {@code XADD}. */
+/** The parsed arguments of {@code XADD}. */
 final class StreamAddition {
     private final Command xadd;
     private final StreamTrim trim = new StreamTrim();
     private final int firstField;
     private boolean createsStream = true;
-    /** Null if the stream picks all of it. */
+    /** The entry ID that the client requested; null if the whole ID is generated. */
     private @Nullable StreamId wanted;
 
     private boolean picksSequence;
@@ -65,10 +65,10 @@ final class StreamAddition {
     }
 
     /**
-     * The entry that it adds.
+     * Builds the entry to add, generating its ID if necessary.
      *
      * @param last the stream's last ID
-     * @param now in milliseconds
+     * @param now the current time in milliseconds
      */
     StreamEntry entry(StreamId last, long now) {
         if (last.equals(StreamId.MAX)) {

@@ -6,16 +6,23 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Redis keeps the entries of a stream in blocks, and trimming with {@code ~} removes only whole ones. Here entries are stored one
- * by one, and this class notes where the blocks would begin, so that clients find as many entries left as they are used to.
+ * Emulates the blocks in which Redis stores stream entries, because trimming with {@code ~} removes only whole blocks.
+ * The clone stores entries one by one, and this class records where the blocks would start, so that approximate
+ * trimming leaves as many entries as in Redis.
  */
 final class StreamBlocks {
-    /** A block with this many bytes is full. Redis packs entries in its own way, so it may fit a few more or less. */
+    /**
+     * The size at which a block is full. Redis packs entries differently, so its blocks may hold slightly more or fewer
+     * entries.
+     */
     private static final long BYTES = 4096;
-    /** Roughly what an entry takes there besides its words. */
+    /** The approximate overhead of an entry in a Redis block, in addition to its fields and values. */
     private static final long OVERHEAD = 8;
 
-    /** The first ID that each block has had, with the number of entries and of bytes that were added to it, and the last ID. */
+    /**
+     * Maps the first ID of each block to the number of entries and bytes ever added to the block, and to the block's
+     * last ID.
+     */
     private final Region starts;
 
     private final Region entries;
@@ -29,7 +36,7 @@ final class StreamBlocks {
         return starts.size();
     }
 
-    /** Puts a new entry into the last block, or into a new one. */
+    /** Assigns a new entry to the last block, or to a new block if the last block is full. */
     void add(StreamId id, int size, long perBlock) {
         long count = count();
         if (count > 0) {
@@ -59,7 +66,7 @@ final class StreamBlocks {
                         .array());
     }
 
-    /** An entry is gone; so is its block if it was the last one there. */
+    /** Called after an entry was removed. Removes the entry's block if the block is now empty. */
     void removed(StreamId id) {
         long block = blockOf(id);
         byte[] start = starts.nth(block);
@@ -68,7 +75,7 @@ final class StreamBlocks {
         }
     }
 
-    /** All entries up to this one are gone. */
+    /** Called after all entries up to and including the given ID were removed. */
     void trimmed(StreamId last) {
         long block = blockOf(last);
         if (block > 0) {
@@ -78,10 +85,10 @@ final class StreamBlocks {
     }
 
     /**
-     * How many of the oldest entries can go in whole blocks.
+     * Returns how many of the oldest entries can be trimmed if only whole blocks are removed.
      *
-     * @param most this many may go
-     * @param before a block stays if it has ever had this ID or a later one; null if IDs do not matter
+     * @param most the maximum number of entries to remove
+     * @param before a block is kept if it has ever held this ID or a later ID; null to ignore IDs
      */
     long whole(long most, @Nullable StreamId before) {
         long blocks = most >= entries.size() ? count() : blockOf(StreamId.decode(entries.nth(most)));

@@ -6,22 +6,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The arguments of {@code XCLAIM} or {@code XAUTOCLAIM} after key, group and consumer. Times are milliseconds. */
+/**
+ * The parsed arguments of {@code XCLAIM} or {@code XAUTOCLAIM} that follow the key, group and consumer. Times are in
+ * milliseconds.
+ */
 final class StreamClaimOptions {
-    /** The greatest {@code COUNT} that Redis takes. */
+    /** The largest {@code COUNT} that Redis accepts. */
     private static final long MOST = Long.MAX_VALUE / StreamId.BYTES;
 
     final long minIdle;
     boolean justId;
-    /** When the claimed entries count as delivered. */
+    /** The delivery time to record for the claimed entries. */
     long delivered;
-    /** How often they do; negative to count on. */
+    /** The delivery count to record for the claimed entries; negative to continue from each entry's current count. */
     long deliveries = -1;
 
     final List<StreamId> ids = new ArrayList<>();
     /** Whether entries that are not pending are claimed too. */
     boolean force;
-    /** The group moves on to this ID, unless it is further. */
+    /** The group's last delivered ID advances to this ID, unless it is already greater. */
     StreamId lastId = StreamId.MIN;
 
     StreamId start = StreamId.MIN;
@@ -49,12 +52,12 @@ final class StreamClaimOptions {
             at = options.read(xclaim, at, now);
         }
         if (options.delivered < 0 || options.delivered > now) {
-            options.delivered = now; // The client's clock may be another.
+            options.delivered = now; // A time out of range is not an error, because the client's clock may differ.
         }
         return options;
     }
 
-    /** Reads an option, and returns the argument after it. */
+    /** Parses one option, and returns the index of the next argument. */
     private int read(Command xclaim, int at, long now) {
         if (xclaim.is(at, "force") || xclaim.is(at, "justid")) {
             force |= xclaim.is(at, "force");

@@ -13,9 +13,15 @@ import dev.huck.raft.api.WriteContext;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Commands that give pending entries to another consumer, such as when the first one has died. */
+/**
+ * {@code XCLAIM} and {@code XAUTOCLAIM}, which transfer pending entries to another consumer, for example after a
+ * consumer has crashed.
+ */
 public final class StreamClaims {
-    /** {@code XAUTOCLAIM} looks at this many pending entries for each that it may claim. */
+    /**
+     * {@code XAUTOCLAIM} examines at most this many pending entries for each entry that {@code COUNT} allows it to
+     * claim.
+     */
     private static final long LOOKS = 10;
 
     private final Streams streams;
@@ -86,7 +92,7 @@ public final class StreamClaims {
         claim.deleted.forEach(id -> reply.text(id.toString()));
     }
 
-    /** What one command has claimed so far. */
+    /** The entries that one {@code XCLAIM} or {@code XAUTOCLAIM} has claimed so far. */
     private final class Claim {
         private final WriteContext context;
         private final Command command;
@@ -94,7 +100,7 @@ public final class StreamClaims {
         private final StreamGroup group;
         private final Room.Tally tally;
         private final List<StreamEntry> taken = new ArrayList<>();
-        /** They were pending, but the stream no longer has them. */
+        /** The IDs of pending entries that have been deleted from the stream. */
         private final List<StreamId> deleted = new ArrayList<>();
 
         Claim(WriteContext context, Command command) {

@@ -8,16 +8,16 @@ import java.util.List;
 /**
  * An entry of a stream.
  *
- * @param id its ID
- * @param words a field, its value, the next field, and so on; fields may repeat
+ * @param id the ID of the entry
+ * @param words alternating field names and values; a field name may repeat
  */
 public record StreamEntry(StreamId id, List<byte[]> words) {
-    /** Instead of a length of one byte: one of four bytes follows. */
+    /** A length byte with this value means that the real length follows in four bytes. */
     private static final int LONG = 0xff;
-    /** What Java needs for one, beside its bytes. */
+    /** The heap overhead of one Java byte array. */
     private static final long ARRAY = 24;
 
-    /** The words, each after its length. */
+    /** Encodes the field names and values, each preceded by its length. */
     byte[] encode() {
         int size = 0;
         for (byte[] word : words) {
@@ -34,7 +34,7 @@ public record StreamEntry(StreamId id, List<byte[]> words) {
         return out.array();
     }
 
-    /** Roughly the memory that it takes like this. */
+    /** Estimates the heap memory of this decoded entry, in bytes. */
     long size() {
         long size = 0;
         for (byte[] word : words) {
@@ -54,7 +54,7 @@ public record StreamEntry(StreamId id, List<byte[]> words) {
         return new StreamEntry(id, words);
     }
 
-    /** Stands for a pending entry that the stream no longer has. */
+    /** Returns a placeholder for a pending entry that has been deleted from the stream. */
     static StreamEntry deleted(StreamId id) {
         return new StreamEntry(id, List.of());
     }

@@ -9,23 +9,24 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A consumer group that a command works on: how far it has read, its consumers, and the entries that they have not acknowledged.
- * All of it is among the {@code Elements}, so a change needs nothing of the stream's key. Times are milliseconds since the epoch.
+ * A consumer group that is opened for one command: its read position, its consumers and their unacknowledged entries.
+ * All of this state is in the {@code CollectionStore}, so a change does not touch the stream's key. Times are Unix
+ * times in milliseconds.
  */
 public final class StreamGroup {
-    /** Instead of the number of entries that a group has read. */
+    /** The value of a group's count of read entries if that count is unknown. */
     static final long UNKNOWN = -1;
 
     private static final byte[] NOTHING = {};
 
-    /** A consumer, and when it last read or claimed something. */
+    /** A consumer, with the time at which it last read or claimed entries. */
     public @SuppressWarnings("ArrayRecordComponent") // never compared
     record Consumer(byte[] name, long seen) {}
 
-    /** An entry that was delivered and is not acknowledged: to whom, when the last time, and how often. */
+    /** A delivered but unacknowledged entry, with its consumer, last delivery time and delivery count. */
     public @SuppressWarnings("ArrayRecordComponent") // never compared
     record Pending(StreamId id, byte[] consumer, long delivered, long deliveries) {
-        /** The milliseconds since it was delivered. */
+        /** Returns the milliseconds since the entry was last delivered. */
         long idle(long now) {
             return Math.max(0, now - delivered);
         }
@@ -48,14 +49,14 @@ public final class StreamGroup {
     }
 
     private final byte[] name;
-    /** The positions of all groups, by their names. */
+    /** The read positions of all groups of the stream, by group name. */
     private final Region positions;
-    /** Has the next three. */
+    /** The range of this group, which contains the consumers, the pending entries and the index by consumer. */
     private final Region own;
 
     private final Region consumers;
     private final Region pending;
-    /** The IDs in {@link #pending} once more, after the name of their consumer. */
+    /** An index of the IDs in {@link #pending}, each prefixed with the name of its consumer. */
     private final Region byConsumer;
 
     private StreamId lastDelivered = StreamId.MIN;
@@ -70,7 +71,7 @@ public final class StreamGroup {
         byConsumer = own.within(new byte[] {2});
     }
 
-    /** The length comes first, as one name may be the beginning of another. */
+    /** Returns the sub-range for a name. The name's length comes first, because one name may be a prefix of another. */
     private static Region named(Region region, byte[] name) {
         return region.within(ByteBuffer.allocate(Integer.BYTES + name.length)
                 .putInt(name.length)
@@ -78,7 +79,7 @@ public final class StreamGroup {
                 .array());
     }
 
-    /** Takes the position that {@link #moveTo} has stored. */
+    /** Loads the read position that {@link #moveTo} has stored. */
     StreamGroup at(ByteBuffer position) {
         lastDelivered = StreamId.read(position);
         read = position.getLong();
@@ -93,12 +94,12 @@ public final class StreamGroup {
         return lastDelivered;
     }
 
-    /** How many entries the stream has ever had up to {@link #lastDelivered}; may be {@link #UNKNOWN}. */
+    /** Returns the number of entries ever added to the stream up to {@link #lastDelivered}, or {@link #UNKNOWN}. */
     public long read() {
         return read;
     }
 
-    /** Sets {@link #lastDelivered} and {@link #read}. */
+    /** Stores the group's read position: {@link #lastDelivered} and {@link #read}. */
     void moveTo(StreamId id, long entries) {
         lastDelivered = id;
         read = entries;
@@ -119,7 +120,7 @@ public final class StreamGroup {
         return consumers.get(consumer) != null;
     }
 
-    /** Adds a consumer, or sets when it was seen. */
+    /** Adds a consumer, or updates the time at which the consumer was last seen. */
     public void putConsumer(byte[] consumer, long seen) {
         consumers.put(consumer, ByteBuffer.allocate(Long.BYTES).putLong(seen).array());
     }
@@ -137,7 +138,7 @@ public final class StreamGroup {
         return consumers.size();
     }
 
-    /** In the order of their names. */
+    /** Returns the consumers, ordered by name. */
     public List<Consumer> consumers() {
         List<Consumer> found = new ArrayList<>();
         consumers.visit(
@@ -155,7 +156,7 @@ public final class StreamGroup {
         return named(byConsumer, consumer).size();
     }
 
-    /** The ID of a pending entry, counted from 0. */
+    /** Returns the ID of the pending entry at a zero-based position. */
     StreamId pendingId(long rank) {
         return StreamId.decode(pending.nth(rank));
     }
@@ -167,9 +168,9 @@ public final class StreamGroup {
     }
 
     /**
-     * The first pending entries from an ID on.
+     * Returns a limited number of pending entries, starting at an ID.
      *
-     * @param consumer null for those of all
+     * @param consumer the consumer whose entries are returned; null for all consumers
      */
     public List<Pending> pending(byte @Nullable [] consumer, StreamId from, long most) {
         List<Pending> found = new ArrayList<>();
@@ -177,7 +178,10 @@ public final class StreamGroup {
         return found;
     }
 
-    /** Visits such entries until the visitor returns false. It must not change anything. */
+    /**
+     * Visits pending entries, starting at an ID, until the visitor returns false. The visitor must not modify the
+     * group.
+     */
     void visitPending(byte @Nullable [] consumer, StreamId from, Predicate<Pending> visitor) {
         if (consumer == null) {
             pending.visit(
@@ -193,7 +197,7 @@ public final class StreamGroup {
         }
     }
 
-    /** Adds a pending entry, or replaces the one with its ID. Its consumer must exist. */
+    /** Adds a pending entry, or replaces the pending entry with the same ID. The entry's consumer must exist. */
     public void putPending(Pending entry) {
         acknowledge(entry.id());
         byte[] id = entry.id().encode();
@@ -201,7 +205,7 @@ public final class StreamGroup {
         named(byConsumer, entry.consumer()).put(id, NOTHING);
     }
 
-    /** Removes a pending entry, and returns whether it was there. */
+    /** Removes a pending entry, and returns whether the entry was pending. */
     boolean acknowledge(StreamId id) {
         byte[] key = id.encode();
         byte[] old = pending.remove(key);

@@ -18,7 +18,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** {@code XREADGROUP}: each new entry goes to one consumer of a group, and is pending until that acknowledges it. */
+/**
+ * {@code XREADGROUP}: delivers each new entry to one consumer of a group. The entry stays pending until it is
+ * acknowledged.
+ */
 public final class StreamGroupReads {
     private final Database database;
     private final Streams streams;
@@ -61,14 +64,14 @@ public final class StreamGroupReads {
             if (stream == null || stream.group(options.group()) == null) {
                 throw StreamGroups.noKeyOrGroup(options.key(i), options.group(), " in XREADGROUP with GROUP option");
             }
-            var unused = options.id(i); // Nothing is delivered if any ID is wrong.
+            var unused = options.id(i); // All IDs are validated first, so that nothing is delivered if an ID is invalid.
             all.add(stream);
         }
         List<Found> found = new ArrayList<>();
         Room.Tally tally = database.room().tally();
         for (int i = 0; i < options.size(); i++) {
             StreamValue stream = all.get(i);
-            StreamGroup group = Objects.requireNonNull(stream.group(options.group())); // A key may be named twice.
+            StreamGroup group = Objects.requireNonNull(stream.group(options.group())); // The group is reloaded because the command may name the same key twice.
             StreamId after = options.id(i);
             List<StreamEntry> entries = after == null
                     ? deliver(context, options, i, stream, group, tally)
@@ -80,7 +83,7 @@ public final class StreamGroupReads {
         return found;
     }
 
-    /** What has come while it waited. */
+    /** Delivers the entries that arrived while the command was blocked. */
     private List<Found> findAgain(WriteContext context, StreamReadOptions options) {
         for (int i : waiting.order(context, options)) {
             Value value = database.find(context, options.key(i));
@@ -101,7 +104,9 @@ public final class StreamGroupReads {
         return List.of();
     }
 
-    /** Entries that nobody in the group has got. Changes nothing if there are none. */
+    /**
+     * Delivers entries that no consumer of the group has received yet. Changes nothing if there are no such entries.
+     */
     private List<StreamEntry> deliver(
             WriteContext context,
             StreamReadOptions options,
@@ -127,7 +132,7 @@ public final class StreamGroupReads {
         return entries;
     }
 
-    /** Entries that are pending for the consumer. */
+    /** Delivers the consumer's own pending entries again. */
     private List<StreamEntry> deliverAgain(
             WriteContext context,
             StreamReadOptions options,
@@ -140,7 +145,7 @@ public final class StreamGroupReads {
         groups.see(context, options.key(which), group, consumer);
         List<StreamEntry> entries = new ArrayList<>();
         for (Pending pending : group.pending(consumer, after.next(), options.most(false))) {
-            // At least one, as an empty list would say that nothing is pending.
+            // At least one entry is returned, because an empty reply would mean that no entry is pending.
             if (!entries.isEmpty() && tally.isFull()) {
                 break;
             }

@@ -17,13 +17,13 @@ import dev.huck.raft.api.WriteContext;
 import java.util.Locale;
 
 /**
- * {@code XGROUP}. As in Redis, a change of a group does not modify its key for {@code WATCH}. So the database does not hear of it, and
- * notifications are sent from here.
+ * The {@code XGROUP} subcommands. As in Redis, a change of a group does not count as a change of its key for
+ * {@code WATCH}. The database does not see such a change, so this class sends the keyspace notifications itself.
  */
 public final class StreamGroups {
     private static final KeySpec KEY = KeySpec.at(2);
     private static final String READ = "[ENTRIESREAD entries-read]";
-    /** The argument after the ID. */
+    /** The index of the first argument after the ID. */
     private static final int FIRST_OPTION = 4;
 
     private final Database database;
@@ -55,7 +55,7 @@ public final class StreamGroups {
                 .help("Removes a consumer and returns how many entries were pending for it.", "key group consumer"));
     }
 
-    /** What follows the ID. */
+    /** The options that follow the ID in {@code XGROUP CREATE} and {@code XGROUP SETID}. */
     private record Options(boolean createsStream, long read) {
         static Options of(Command xgroup) {
             boolean createsStream = false;
@@ -83,13 +83,13 @@ public final class StreamGroups {
                 + "'. Try " + command.name().toUpperCase(Locale.ROOT) + " HELP.");
     }
 
-    /** The error of commands that name a key and a group first; some say more. */
+    /** Returns the {@code NOGROUP} error for a missing key or group, with a suffix that depends on the command. */
     static CommandException noKeyOrGroup(byte[] key, byte[] group, String more) {
         return new CommandException("NOGROUP No such key '" + new String(key, UTF_8) + "' or consumer group '"
                 + new String(group, UTF_8) + "'" + more);
     }
 
-    /** The group that a subcommand names after its key. */
+    /** Returns the group that a subcommand names after its key, or throws {@code NOGROUP}. */
     static StreamGroup group(StreamValue stream, Command command) {
         StreamGroup group = stream.group(command.bytes(2));
         if (group == null) {
@@ -146,7 +146,7 @@ public final class StreamGroups {
         if (group != null) {
             group.destroy();
             tell(context, "destroy", command.bytes(1));
-            queues.appeared(context, command.bytes(1), Value.Kind.STREAM); // Its consumers wait no longer.
+            queues.appeared(context, command.bytes(1), Value.Kind.STREAM); // Wake the group's blocked consumers, which then get an error.
         }
         reply.integer(group == null ? 0 : 1);
     }
@@ -160,7 +160,7 @@ public final class StreamGroups {
         reply.integer(isNew ? 1 : 0);
     }
 
-    /** Notes that a consumer is active now. A new one is added. */
+    /** Records that a consumer is active at the current time, and creates the consumer if it is new. */
     void see(WriteContext context, byte[] key, StreamGroup group, byte[] consumer) {
         if (!group.hasConsumer(consumer)) {
             tell(context, "createconsumer", key);

@@ -8,10 +8,10 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ID of an entry of a stream. Both numbers are unsigned.
+ * The ID of a stream entry. Both numbers are unsigned.
  *
  * @param millis usually the time at which the entry was added
- * @param sequence counts the entries of that millisecond
+ * @param sequence the number of the entry within that millisecond
  */
 public record StreamId(long millis, long sequence) implements Comparable<StreamId> {
     static final int BYTES = 2 * Long.BYTES;
@@ -19,10 +19,10 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
     public static final StreamId MAX = new StreamId(-1, -1);
 
     private static final int LONGEST_TEXT = 127;
-    /** C's function skips blanks and takes a sign. */
+    /** Like C's {@code strtoull}, this pattern accepts leading whitespace and a sign. */
     private static final Pattern NUMBER = Pattern.compile("[ \\t-\\r]*([+-]?)([0-9]+)");
 
-    /** Reads sixteen bytes. */
+    /** Reads an ID from the next sixteen bytes. */
     static StreamId read(ByteBuffer in) {
         return new StreamId(in.getLong(), in.getLong());
     }
@@ -31,12 +31,12 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
         return read(ByteBuffer.wrap(bytes));
     }
 
-    /** Sixteen bytes that have the order of the IDs. */
+    /** Encodes the ID as sixteen bytes that sort in ID order. */
     byte[] encode() {
         return ByteBuffer.allocate(BYTES).putLong(millis).putLong(sequence).array();
     }
 
-    /** Reads {@code 5-1}, or {@code 5} for {@code 5-0}. */
+    /** Parses an ID such as {@code 5-1}. The short form {@code 5} means {@code 5-0}. */
     static StreamId parse(byte[] text) {
         return valid(parseOrNull(text));
     }
@@ -45,12 +45,12 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
         return parse(latin(text), 0);
     }
 
-    /** The same, or {@code -} for the least and {@code +} for the greatest. */
+    /** Parses an ID, or {@code -} for the smallest ID and {@code +} for the largest ID. */
     static StreamId parseBound(byte[] text) {
         return bound(latin(text), 0);
     }
 
-    /** The first ID of a range; {@code (} before an ID leaves that out. */
+    /** Parses the start of an ID range. A leading {@code (} makes the bound exclusive. */
     static StreamId parseStart(byte[] text) {
         if (!isOpen(text)) {
             return parseBound(text);
@@ -62,7 +62,7 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
         return before.next();
     }
 
-    /** The last ID of a range, where {@code 5} includes the whole millisecond. */
+    /** Parses the end of an ID range. An ID without a sequence number includes the whole millisecond. */
     static StreamId parseEnd(byte[] text) {
         if (!isOpen(text)) {
             return bound(latin(text), -1);
@@ -105,7 +105,7 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
             long number = Long.parseUnsignedLong(parts.group(2));
             return number != 0 && parts.group(1).equals("-") ? null : (Long) number;
         } catch (NumberFormatException e) {
-            return null; // It has more than 64 bits.
+            return null; // The number does not fit into 64 bits.
         }
     }
 
@@ -120,7 +120,7 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
         return new String(text, StandardCharsets.ISO_8859_1);
     }
 
-    /** The least ID that is greater; {@link #MIN} after {@link #MAX}. */
+    /** Returns the smallest ID that is greater than this ID, wrapping from {@link #MAX} to {@link #MIN}. */
     StreamId next() {
         return new StreamId(sequence == -1 ? millis + 1 : millis, sequence + 1);
     }

@@ -13,9 +13,9 @@ import dev.huck.raft.api.Reply;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** {@code XINFO}. */
+/** The {@code XINFO} subcommands, which describe a stream, its consumer groups and their consumers. */
 public final class StreamInfo {
-    /** How many entries each list of {@code FULL} has, unless the client says otherwise. */
+    /** The default number of entries in each list of {@code XINFO STREAM FULL}. */
     private static final long LISTED = 10;
 
     private final Streams streams;
@@ -76,7 +76,7 @@ public final class StreamInfo {
     private static void writeNumbers(Reply reply, StreamValue stream) {
         long blocks = stream.blocks().count();
         field(reply, "length", stream.length());
-        // There is no such tree here, but clients expect the fields.
+        // The clone has no radix tree, but clients expect these fields.
         field(reply, "radix-tree-keys", blocks);
         field(reply, "radix-tree-nodes", blocks + 1);
         field(reply, "last-generated-id", stream.lastId().toString());

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Commands that show and acknowledge the entries that are pending in a group. */
+/** {@code XPENDING} and {@code XACK}, which list and acknowledge the pending entries of a consumer group. */
 public final class StreamPending {
     private final Streams streams;
 
@@ -49,7 +49,7 @@ public final class StreamPending {
         reply.integer(acknowledged);
     }
 
-    /** Which entries {@code XPENDING} lists. */
+    /** The arguments that select which entries {@code XPENDING} lists. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Wanted(long idle, StreamId from, StreamId to, long most, byte @Nullable [] consumer) {
         static Wanted of(Command xpending) {

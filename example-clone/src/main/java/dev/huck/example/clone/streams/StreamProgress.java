@@ -3,8 +3,8 @@ package dev.huck.example.clone.streams;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far a group has come in a stream, in entries. The stream only knows how many entries it has ever had, so after deletions in its
- * middle the answer may be {@link StreamGroup#UNKNOWN}.
+ * Computes how many entries a consumer group has read, and its lag. A stream stores only the number of entries ever
+ * added, so after deletions in the middle the result may be {@link StreamGroup#UNKNOWN}.
  */
 final class StreamProgress {
     private final StreamValue stream;
@@ -15,7 +15,7 @@ final class StreamProgress {
         first = stream.firstId();
     }
 
-    /** What {@link StreamGroup#read} becomes when the next entry is delivered. */
+    /** Returns the value of {@link StreamGroup#read} after the given entry has been delivered. */
     long after(long read, StreamId delivered) {
         if (read != StreamGroup.UNKNOWN && !hasGapFrom(delivered)) {
             return read + 1;
@@ -23,7 +23,7 @@ final class StreamProgress {
         return stream.added() == 0 ? read : addedThrough(delivered);
     }
 
-    /** How many entries were added after those that a group has read; null if that is not known. */
+    /** Returns the number of entries added after the group's read position, or null if that number is unknown. */
     @Nullable
     Long lag(StreamGroup group) {
         if (stream.added() == 0) {
@@ -34,7 +34,7 @@ final class StreamProgress {
         return read == StreamGroup.UNKNOWN ? null : (Long) (stream.added() - read);
     }
 
-    /** Whether an entry was deleted that would not be the oldest by now. */
+    /** Whether an entry has been deleted after the stream's current first entry. */
     private boolean hasGap() {
         return stream.length() > 0 && !first.isAfter(stream.lastDeleted());
     }
@@ -43,7 +43,7 @@ final class StreamProgress {
         return hasGap() && !id.isAfter(stream.lastDeleted());
     }
 
-    /** How many entries were ever added up to an ID. That is known at both ends of the stream. */
+    /** Returns the number of entries ever added up to an ID. The number is known only at either end of the stream. */
     private long addedThrough(StreamId id) {
         if (id.isAfter(stream.lastId())) {
             return StreamGroup.UNKNOWN;

@@ -6,12 +6,12 @@ import dev.huck.raft.api.KeySpec;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** The arguments of {@code XREAD} and {@code XREADGROUP}. */
+/** The parsed arguments of {@code XREAD} and {@code XREADGROUP}. */
 public final class StreamReadOptions {
     static final KeySpec KEYS = KeySpec.after("STREAMS", 1, -1, 2).access("RO", "access");
     static final KeySpec GROUP_KEYS = KeySpec.after("STREAMS", 4, -1, 2).access("RO", "access");
 
-    /** A command without a {@code COUNT} that has waited gets at most this many entries, as in Redis. */
+    /** As in Redis, a command without {@code COUNT} gets at most this many entries after it has blocked. */
     private static final long AFTER_WAITING = 1000;
 
     private final Command command;
@@ -41,19 +41,19 @@ public final class StreamReadOptions {
             throw new CommandException("ERR Missing GROUP option for XREADGROUP");
         }
         int[] checked = (forGroup ? GROUP_KEYS : KEYS).places(command);
-        if (checked.length == 0 || checked[0] != firstKey) { // A user's rights were checked for these, and no others.
+        if (checked.length == 0 || checked[0] != firstKey) { // The ACL check covered only the keys after the first STREAMS keyword, so other keys are refused.
             throw new CommandException("ERR put GROUP first if a group or a consumer is called STREAMS");
         }
     }
 
-    /** Refuses a script's command if it is one of these and wants to wait. */
+    /** Refuses {@code XREAD} or {@code XREADGROUP} with the {@code BLOCK} option inside a script. */
     public static void checkInScript(Command command) {
         if (command.name().equals("xread") || command.name().equals("xreadgroup")) {
             var unused = new StreamReadOptions(command, true);
         }
     }
 
-    /** Reads an option, and returns the argument after it. */
+    /** Parses one option, and returns the index of the next argument. */
     private int read(int at, boolean inScript) {
         int left = command.count() - at - 1;
         if (left >= 0 && command.is(at, "noack")) {
@@ -99,13 +99,13 @@ public final class StreamReadOptions {
         return command;
     }
 
-    /** How long it wants to wait: zero forever, null not at all. */
+    /** Returns the {@code BLOCK} timeout: zero to block forever, or null if the command does not block. */
     @Nullable
     Duration patience() {
         return patience;
     }
 
-    /** The most entries of each stream. */
+    /** Returns the maximum number of entries to read from each stream. */
     long most(boolean hasWaited) {
         return count > 0 ? count : hasWaited ? AFTER_WAITING : Long.MAX_VALUE;
     }
@@ -122,12 +122,12 @@ public final class StreamReadOptions {
         return command.bytes(group + 1);
     }
 
-    /** The number of streams. */
+    /** Returns the number of streams that the command names. */
     int size() {
         return (command.count() - firstKey) / 2;
     }
 
-    /** The argument that is the first key. */
+    /** Returns the index of the first key argument. */
     int firstKey() {
         return firstKey;
     }
@@ -137,9 +137,9 @@ public final class StreamReadOptions {
     }
 
     /**
-     * The ID after which a stream is read.
+     * Returns the ID after which the given stream is read.
      *
-     * @return null for new entries: {@code $}, or {@code >} for a group
+     * @return null if the client asks for new entries only, with {@code $}, or with {@code >} for a group
      */
     @Nullable
     StreamId id(int stream) {

@@ -17,7 +17,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** {@code XREAD}. It is a read; only commands in the log can wait, so with {@code BLOCK} it becomes another one. */
+/**
+ * {@code XREAD}, which is a read. Only commands in the log can block, so with {@code BLOCK} it is replaced by an
+ * internal write command.
+ */
 public final class StreamReads {
     private static final String WAITING = "xread-block";
 
@@ -25,7 +28,7 @@ public final class StreamReads {
     private final Streams streams;
     private final StreamWaiting waiting;
 
-    /** What one of a command's streams has for the client. */
+    /** The entries to return from one of the streams that a command names. */
     record Found(int stream, List<StreamEntry> entries) {}
 
     public StreamReads(Database database, Streams streams, Queues queues) {
@@ -49,7 +52,10 @@ public final class StreamReads {
                 .help("What XREAD with BLOCK becomes in the log; not for clients.", "word ..."));
     }
 
-    /** Handles an {@code XREAD} that may wait, when it is routed. Returns false for any other command. */
+    /**
+     * Replaces an {@code XREAD} with {@code BLOCK} by the internal blocking command during routing. Returns false for
+     * any other command.
+     */
     public static boolean route(Applier applier, Command command) {
         if (!command.name().equals("xread")
                 || command.count() < 3
@@ -67,7 +73,7 @@ public final class StreamReads {
         write(reply, options, find(context, options, positions(context, options)));
     }
 
-    /** The ID after which each stream is read. */
+    /** Returns, for each stream, the ID after which the stream is read. */
     private List<StreamId> positions(ReadContext context, StreamReadOptions options) {
         List<StreamId> positions = new ArrayList<>();
         for (int i = 0; i < options.size(); i++) {
@@ -101,7 +107,7 @@ public final class StreamReads {
             List<StreamId> positions = positions(context, options);
             found = find(context, options, positions);
             if (IntStream.range(0, options.size()).anyMatch(i -> options.id(i) == null)) {
-                // When it runs again, $ still has to mean the last ID of now.
+                // Save the resolved IDs, because after a wakeup $ must still mean the last ID at the time of blocking.
                 ByteBuffer note = ByteBuffer.allocate(positions.size() * StreamId.BYTES);
                 positions.forEach(id -> note.put(id.encode()));
                 context.keep(note.array());
@@ -112,7 +118,7 @@ public final class StreamReads {
         }
     }
 
-    /** What has come while it waited. A value of another kind does not matter to it. */
+    /** Finds the entries that arrived while the command was blocked. A key that holds another type is ignored. */
     private List<Found> findAgain(WriteContext context, StreamReadOptions options) {
         ByteBuffer positions = ByteBuffer.wrap(context.kept());
         for (int i : waiting.order(context, options)) {

@@ -5,7 +5,7 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import org.jspecify.annotations.Nullable;
 
-/** The options of {@code XTRIM} and {@code XADD}: which of the oldest entries go. */
+/** The trimming options of {@code XTRIM} and {@code XADD}, which decide how many of the oldest entries are removed. */
 final class StreamTrim {
     private static final long NONE = -1;
     /** Trimming with {@code ~} removes at most this many blocks, unless it has a {@code LIMIT}. */
@@ -16,13 +16,13 @@ final class StreamTrim {
     private long maxLength = NONE;
     private @Nullable StreamId minId;
     private boolean inBlocks;
-    /** 0 for no limit. */
+    /** The {@code LIMIT} option: the maximum number of entries to remove, or 0 for no limit. */
     private long limit = NONE;
 
     /**
-     * Reads an option.
+     * Parses one trimming option.
      *
-     * @return the argument after it; the same one if that is not one of these options
+     * @return the index of the next argument, or {@code at} if the argument is not a trimming option
      */
     int read(Command command, int at) {
         int left = command.count() - at - 1;
@@ -54,7 +54,7 @@ final class StreamTrim {
         return number;
     }
 
-    /** The options of an {@code XTRIM}. */
+    /** Parses the options of {@code XTRIM}. */
     static StreamTrim of(Command xtrim) {
         StreamTrim trim = new StreamTrim();
         int at = 1;
@@ -72,7 +72,7 @@ final class StreamTrim {
         return trim;
     }
 
-    /** All options are read. */
+    /** Validates the combination of options after all options have been parsed. */
     void check() {
         if (limit > 0 && !trims()) {
             throw syntax("LIMIT cannot be used without specifying a trimming strategy");
@@ -91,9 +91,9 @@ final class StreamTrim {
     }
 
     /**
-     * Trims a stream, and returns how many entries are gone.
+     * Trims a stream, and returns the number of removed entries.
      *
-     * @param perBlock the most entries in a block; 0 for any number
+     * @param perBlock the maximum number of entries in a block; 0 for no limit
      */
     long apply(StreamValue stream, long perBlock) {
         long count = minId != null ? stream.rank(minId) : trims() ? Math.max(0, stream.length() - maxLength) : 0;

@@ -11,15 +11,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that a command works on. Its key stores a few numbers, so after a change of entries or IDs it has to store
- * {@link #content} again. Entries, {@linkplain StreamBlocks blocks} and {@linkplain StreamGroup groups} are parts of a collection
- * among the {@link Elements}.
+ * A stream that is opened for one command. The key stores the stream's length and IDs, so after a change of entries or
+ * IDs the caller must store {@link #content} again. The entries, {@linkplain StreamBlocks blocks} and
+ * {@linkplain StreamGroup groups} are parts of a collection in the {@link Elements}.
  */
 public final class StreamValue {
     private static final int ENTRIES = 0;
     private static final int BLOCKS = 1;
     private static final int GROUPS = 2;
-    /** What belongs to each group, after its name. */
+    /** The collection part that holds the consumers and pending entries of each group, prefixed with the group name. */
     private static final int OF_GROUPS = 3;
 
     private static final int CONTENT = 3 * Long.BYTES + 2 * StreamId.BYTES;
@@ -43,7 +43,7 @@ public final class StreamValue {
         return new StreamValue(elements, elements.create());
     }
 
-    /** The stream that a key stores. */
+    /** Opens a stream from the content that is stored at its key. */
     public static StreamValue of(Elements elements, byte[] content) {
         ByteBuffer in = ByteBuffer.wrap(content);
         StreamValue stream = new StreamValue(elements, in.getLong());
@@ -54,7 +54,7 @@ public final class StreamValue {
         return stream;
     }
 
-    /** What the key stores from now on. */
+    /** Returns the content to store at the key of the stream. */
     public byte[] content() {
         return ByteBuffer.allocate(CONTENT)
                 .putLong(collection)
@@ -65,7 +65,7 @@ public final class StreamValue {
                 .array();
     }
 
-    /** The number of entries, by what the key stores. */
+    /** Returns the number of entries of a stream, given the content stored at its key. */
     public static long length(byte[] content) {
         return ByteBuffer.wrap(content).getLong(Long.BYTES);
     }
@@ -74,47 +74,50 @@ public final class StreamValue {
         return length;
     }
 
-    /** How many entries it has ever had. */
+    /** Returns the number of entries ever added to the stream. */
     public long added() {
         return added;
     }
 
-    /** New entries need an ID after this one, even if its entry is gone. */
+    /** Returns the last generated ID, which every new entry must exceed even if that entry has been deleted. */
     public StreamId lastId() {
         return lastId;
     }
 
-    /** The greatest ID that {@link #delete} has removed; {@link StreamId#MIN} for none. */
+    /** Returns the greatest ID that {@link #delete} has removed, or {@link StreamId#MIN} if no entry was deleted. */
     public StreamId lastDeleted() {
         return lastDeleted;
     }
 
-    /** The ID of the first entry; {@link StreamId#MIN} if there is none. */
+    /** Returns the ID of the first entry, or {@link StreamId#MIN} if the stream is empty. */
     StreamId firstId() {
         return length == 0 ? StreamId.MIN : StreamId.decode(entries.nth(0));
     }
 
-    /** The ID of the last entry; {@link StreamId#MIN} if there is none. */
+    /** Returns the ID of the last entry, or {@link StreamId#MIN} if the stream is empty. */
     StreamId topId() {
         return length == 0 ? StreamId.MIN : StreamId.decode(entries.nth(length - 1));
     }
 
-    /** Sets what the stream knows of its past. To build a stream, call it after the last {@link #append}. */
+    /**
+     * Sets the last ID, the count of added entries and the greatest deleted ID. When building a stream, call this
+     * method after the last {@link #append}.
+     */
     public void setHistory(StreamId last, long everAdded, StreamId deleted) {
         lastId = last;
         added = everAdded;
         lastDeleted = deleted;
     }
 
-    /** Adds an entry, whose ID must be after {@link #lastId}. */
+    /** Adds an entry, whose ID must be greater than {@link #lastId}. */
     public void append(StreamEntry entry) {
         append(entry, Settings.DEFAULT.streamBlock());
     }
 
     /**
-     * The same with blocks of another size.
+     * Adds an entry, using the given block size for approximate trimming.
      *
-     * @param perBlock the most entries in a block; 0 for any number
+     * @param perBlock the maximum number of entries in a block; 0 for no limit
      */
     void append(StreamEntry entry, long perBlock) {
         byte[] words = entry.encode();
@@ -125,7 +128,7 @@ public final class StreamValue {
         lastId = entry.id();
     }
 
-    /** Removes an entry, and returns whether it was there. */
+    /** Removes an entry, and returns whether the entry existed. */
     boolean delete(StreamId id) {
         if (entries.remove(id.encode()) == null) {
             return false;
@@ -136,7 +139,7 @@ public final class StreamValue {
         return true;
     }
 
-    /** Removes this many of the oldest entries. */
+    /** Removes the given number of oldest entries. */
     void trim(long count) {
         if (count > 0) {
             byte[] last = entries.nth(count - 1);
@@ -150,7 +153,7 @@ public final class StreamValue {
         return new StreamBlocks(elements.region(collection, BLOCKS), entries);
     }
 
-    /** The number of entries before an ID. */
+    /** Returns the number of entries whose ID is less than the given ID. */
     long rank(StreamId id) {
         return entries.rank(id.encode());
     }
@@ -161,7 +164,7 @@ public final class StreamValue {
         return words == null ? null : StreamEntry.decode(id, ByteBuffer.wrap(words));
     }
 
-    /** The first entries from one ID to another, both included. */
+    /** Returns a limited number of entries between two inclusive IDs, oldest first. */
     public List<StreamEntry> range(StreamId from, StreamId to, long most) {
         return range(from, to, most, elements.tally(), false);
     }
@@ -180,12 +183,12 @@ public final class StreamValue {
         return found;
     }
 
-    /** Counts entries that a command collects. */
+    /** Returns a counter that limits the memory of the entries that a command collects. */
     Room.Tally tally() {
         return elements.tally();
     }
 
-    /** The last entries from one ID to another, newest first. */
+    /** Returns a limited number of entries between two inclusive IDs, newest first. */
     List<StreamEntry> reverseRange(StreamId from, StreamId to, long most) {
         long end = to.equals(StreamId.MAX) ? length : rank(to.next());
         long start = Math.max(rank(from), end - most);
@@ -195,7 +198,10 @@ public final class StreamValue {
         return found;
     }
 
-    /** The first entries after an ID; fewer if memory is short, as the reader will go on from the last. */
+    /**
+     * Returns a limited number of entries after an ID. Fewer are returned if memory is short, because the reader
+     * continues from the last entry that it received.
+     */
     List<StreamEntry> after(StreamId id, long most, Room.Tally tally) {
         return id.equals(StreamId.MAX) ? List.of() : range(id.next(), StreamId.MAX, most, tally, true);
     }
@@ -206,7 +212,7 @@ public final class StreamValue {
         return position == null ? null : newGroup(name).at(ByteBuffer.wrap(position));
     }
 
-    /** All groups, in the order of their names. */
+    /** Returns all consumer groups, ordered by name. */
     public List<StreamGroup> groups() {
         List<StreamGroup> found = new ArrayList<>();
         elements.region(collection, GROUPS)

@@ -10,7 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Lets a command wait for entries of streams. */
+/** Blocks {@code XREAD} and {@code XREADGROUP} until one of their streams has new entries. */
 final class StreamWaiting {
     private final Waiting waiting;
     private final Queues queues;
@@ -20,7 +20,10 @@ final class StreamWaiting {
         this.queues = queues;
     }
 
-    /** Returns false if it does not want to wait, or may not, and has to reply now. */
+    /**
+     * Blocks the command. Returns false if the command has no {@code BLOCK} option or may not block, and so has to
+     * reply immediately.
+     */
     boolean begins(WriteContext context, StreamReadOptions options) {
         Duration patience = options.patience();
         int first = options.firstKey();
@@ -29,7 +32,10 @@ final class StreamWaiting {
                         context, options.command(), first, first + options.size(), Value.Kind.STREAM, patience);
     }
 
-    /** The streams of a command that runs again. As in Redis it is served from one: the first that got an entry. */
+    /**
+     * Returns the streams of a woken command in the order in which they became ready. As in Redis, the command is
+     * served from only the first stream that got an entry.
+     */
     List<Integer> order(WriteContext context, StreamReadOptions options) {
         return IntStream.range(0, options.size())
                 .boxed()

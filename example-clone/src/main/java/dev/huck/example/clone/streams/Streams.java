@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Commands for the entries of a single stream. Unlike other collections, a stream stays when it is empty. */
+/**
+ * Commands that add, read and remove the entries of a single stream. Unlike other collections, an empty stream is not
+ * deleted.
+ */
 public final class Streams {
     private static final Value.Kind KIND = Value.Kind.STREAM;
     private static final KeySpec UPDATED = KeySpec.at(1).access("RW", "update");
@@ -84,7 +87,7 @@ public final class Streams {
                         .help("Does the same as XRANGE, newest first.", "key", "end", "start", "[COUNT count]"));
     }
 
-    /** The stream at a key; null if the key does not exist. */
+    /** Returns the stream at a key, or null if the key does not exist. */
     @Nullable
     StreamValue find(ReadContext context, byte[] key) {
         Value value = database.find(context, key);
@@ -96,15 +99,15 @@ public final class Streams {
     }
 
     /**
-     * Stores a stream after a change.
+     * Stores a changed stream at its key.
      *
-     * @param old null if there was none
+     * @param old the previous value of the key; null if the key did not exist
      */
     void store(WriteContext context, byte[] key, @Nullable Value old, StreamValue stream) {
         database.store(context, key, old, KIND, stream.content());
     }
 
-    /** Reads the arguments from one on. */
+    /** Parses all arguments from the given index on as stream IDs. */
     static List<StreamId> ids(Command command, int from) {
         List<StreamId> ids = new ArrayList<>();
         for (int i = from; i < command.count(); i++) {
@@ -113,7 +116,7 @@ public final class Streams {
         return ids;
     }
 
-    /** Reads a number that has an error of its own. */
+    /** Parses an integer argument, with a custom error message if the argument is invalid. */
     static long integer(Command command, int at, String error) {
         try {
             return command.integer(at);
@@ -154,7 +157,7 @@ public final class Streams {
         shorten(context, command, reply, stream -> ids(command, 1).forEach(stream::delete));
     }
 
-    /** Replies how many entries a change has removed. */
+    /** Applies a change that removes entries, and replies with the number of removed entries. */
     private void shorten(WriteContext context, Command command, Reply reply, Consumer<StreamValue> change) {
         Value old = database.find(context, command.bytes(0));
         if (old == null) {
@@ -171,11 +174,11 @@ public final class Streams {
     }
 
     /**
-     * The arguments of {@code XSETID}.
+     * The parsed arguments of {@code XSETID}.
      *
-     * @param last the last ID
-     * @param added -1 if it stays
-     * @param deleted {@link StreamId#MIN} if it stays
+     * @param last the new last ID of the stream
+     * @param added the new count of added entries; -1 to leave the count unchanged
+     * @param deleted the new greatest deleted ID; {@link StreamId#MIN} to leave that ID unchanged
      */
     private record History(StreamId last, long added, StreamId deleted) {
         static History of(Command xsetid) {

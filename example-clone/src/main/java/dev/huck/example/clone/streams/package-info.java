@@ -1,2 +1,2 @@
-/** Streams with their consumer groups, and their commands. */
+/** The stream data type, its consumer groups and its commands. */
 package dev.huck.example.clone.streams;

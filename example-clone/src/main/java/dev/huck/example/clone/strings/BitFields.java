@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** {@code BITFIELD}: integers of any width, anywhere in a string. */
+/** {@code BITFIELD}, which reads and writes integers of any width at any bit offset in a string. */
 public final class BitFields {
     private static final byte[] EMPTY = {};
 
@@ -51,7 +51,7 @@ public final class BitFields {
         }
     }
 
-    /** The number of bytes that a string has at least after these. */
+    /** Returns the minimum length in bytes that the string has after the given operations. */
     private static int end(List<Operation> operations) {
         return operations.stream()
                 .filter(Operation::changes)
@@ -66,17 +66,17 @@ public final class BitFields {
         INCRBY
     }
 
-    /** What becomes of a number that does not fit. */
+    /** The {@code OVERFLOW} option, which decides how a result that does not fit into its field is handled. */
     private enum Overflow {
-        /** Its low bits stay. */
+        /** The result wraps around: only its low bits are kept. */
         WRAP,
-        /** It becomes the largest or smallest one. */
+        /** The result saturates at the largest or smallest value of the field. */
         SAT,
-        /** Nothing changes. */
+        /** The operation fails and leaves the field unchanged. */
         FAIL
     }
 
-    /** An integer in a string. */
+    /** The signedness, width and bit offset of an integer within a string. */
     private record Field(boolean isSigned, int width, long offset) {
 
         static Field of(Command command, int at) {
@@ -99,7 +99,7 @@ public final class BitFields {
             }
         }
 
-        /** The number of bytes that a string needs to have it. */
+        /** Returns the number of bytes that a string needs to contain this field. */
         int end() {
             return (int) ((offset + width + 7) >> 3);
         }
@@ -121,20 +121,20 @@ public final class BitFields {
             }
         }
 
-        /** What the low bits of a number are here. */
+        /** Truncates a number to the width of this field, extending the sign if the field is signed. */
         private long cut(long value) {
             int unused = Long.SIZE - width;
             return isSigned ? value << unused >> unused : value << unused >>> unused;
         }
 
-        /** A sum as it can be stored here; null if it must fail. */
+        /** Adds two numbers and applies the overflow mode. Returns null if the sum overflows in mode {@code FAIL}. */
         @Nullable
         Long sum(long value, long increment, Overflow overflow) {
             long most = Long.MAX_VALUE >> (isSigned ? Long.SIZE - width : Long.SIZE - 1 - width);
             long least = isSigned ? ~most : 0;
             long sum = value + increment;
             boolean isBeyondLong = ((value ^ sum) & (increment ^ sum)) < 0;
-            // A negative number is a very large one to a field without a sign, as in Redis.
+            // As in Redis, an unsigned field treats a negative number as a very large number.
             boolean isAbove = isBeyondLong ? increment > 0 : sum > most || (!isSigned && value < 0);
             boolean isBelow = !isAbove && (isBeyondLong || sum < least);
             if (!isAbove && !isBelow) {
@@ -189,7 +189,7 @@ public final class BitFields {
             return kind != Kind.GET;
         }
 
-        /** Changes a string and replies. Returns whether it is another one now. */
+        /** Applies the operation to a string and writes its reply. Returns whether the string has changed. */
         boolean run(byte[] string, Reply reply) {
             long old = field.get(string);
             if (kind == Kind.GET) {

@@ -21,7 +21,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** Commands for the bits of strings. The first bit is the highest one of the first byte. */
+/** Commands that treat a string as a bitmap. Bit 0 is the most significant bit of the first byte. */
 public final class Bits {
     private static final byte[] EMPTY = {};
 
@@ -55,9 +55,10 @@ public final class Bits {
     }
 
     /**
-     * Reads the position of a bit.
+     * Parses a bit offset.
      *
-     * @param width if it is not 0, the position may be {@code #} followed by an index: of a field of this width, in bits
+     * @param width the field width in bits; if not 0, the argument may be {@code #} followed by an index, which is
+     *     multiplied by the width
      */
     static long offset(Command command, int argument, int width) {
         byte[] text = command.bytes(argument);
@@ -69,12 +70,12 @@ public final class Bits {
                 return offset;
             }
         } catch (CommandException | ArithmeticException e) {
-            // The same error as for one that is too large.
+            // A malformed offset gets the same error as an offset that is too large.
         }
         throw new CommandException("ERR bit offset is not an integer or out of range");
     }
 
-    /** The new bit of {@code SETBIT}; checks all of its arguments. */
+    /** Validates the arguments of {@code SETBIT}, and returns the new value of the bit. */
     private static boolean isOn(Command setbit) {
         offset(setbit, 1, 0);
         return switch (setbit.string(2)) {
@@ -119,10 +120,13 @@ public final class Bits {
         reply.integer(string != null && isSet(string, offset(command, 1, 0)) ? 1 : 0);
     }
 
-    /** Bits from one (inclusive) to another (exclusive). */
+    /** A range of bits, from {@code from} (inclusive) to {@code to} (exclusive). */
     private record Section(long from, long to) {
 
-        /** All bits, or those between the arguments from one on: start, end, and whether they count bytes or bits. */
+        /**
+         * Parses the optional start, end and unit ({@code BYTE} or {@code BIT}) arguments. Without them the range is
+         * the whole string.
+         */
         static Section of(Command command, int first, int length) {
             long start = command.count() > first ? command.integer(first) : 0;
             boolean countsBits = command.count() == first + 3 && countsBits(command, first + 2);
@@ -143,7 +147,7 @@ public final class Bits {
             return command.is(unit, "bit");
         }
 
-        /** The first bit that is on, or off; -1 if there is none. */
+        /** Returns the offset of the first bit in the range that has the given value, or -1 if there is no such bit. */
         long first(boolean isOn, byte[] string) {
             ByteBuffer bytes = ByteBuffer.wrap(string);
             long others = isOn ? 0 : -1;
@@ -176,7 +180,10 @@ public final class Bits {
             return count;
         }
 
-        /** Whether 64 bits from here on can be looked at together. */
+        /**
+         * Whether the 64 bits at this offset are byte-aligned and within the range, so that they can be read as one
+         * word.
+         */
         private boolean isWord(long at) {
             return (at & 7) == 0 && to - at >= Long.SIZE;
         }
@@ -185,7 +192,7 @@ public final class Bits {
     private void bitCount(ReadContext context, Command command, Reply reply) {
         byte[] string = database.string(context, command.bytes(0));
         if (string == null) {
-            reply.integer(0); // Whatever the other arguments are.
+            reply.integer(0); // As in Redis, the other arguments are not validated if the key does not exist.
             return;
         }
         if (command.count() == 2 || command.count() > 4) {
@@ -215,7 +222,7 @@ public final class Bits {
         Section section = Section.of(command, 2, string.length);
         long found = section.first(isOn, string);
         boolean hasEnd = command.count() > 3;
-        // Without an end, zeros follow the string.
+        // Without an end argument, the string is treated as padded with zero bits.
         boolean isBeyond = found < 0 && !isOn && !hasEnd && section.from < section.to;
         reply.integer(isBeyond ? section.to : found);
     }
@@ -251,7 +258,7 @@ public final class Bits {
                     };
         }
 
-        /** Beyond its end, a string counts as zeros. */
+        /** Combines the strings bit by bit. Shorter strings are padded with zeros. */
         byte[] apply(List<byte[]> strings) {
             int length =
                     strings.stream().mapToInt(string -> string.length).max().orElse(0);
@@ -272,7 +279,7 @@ public final class Bits {
         for (int i = 2; i < command.count(); i++) {
             Value value = database.find(context, command.bytes(i));
             byte[] string = value == null ? EMPTY : value.content(Value.Kind.STRING);
-            // Only one with a deadline is a copy.
+            // Only a string with a TTL is copied when it is read, so only such a string counts toward the memory limit.
             sources.add(value == null || value.deadline() == Deadlines.NONE ? string : tally.add(string));
             longest = Math.max(longest, string.length);
         }

@@ -14,9 +14,12 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 
-/** {@code LCS}: the longest sequence of bytes that two strings have in common, perhaps with others in between. */
+/** {@code LCS}, which finds the longest common subsequence of two strings. */
 public final class CommonSubsequence {
-    /** Redis's limit for the product of both lengths; it takes four bytes for each pair. */
+    /**
+     * The limit of Redis on the product of the two string lengths, because Redis needs four bytes for each pair of
+     * positions.
+     */
     private static final long MOST_PAIRS = Value.MAX_LENGTH / 4;
 
     private static final byte[] EMPTY = {};
@@ -67,7 +70,7 @@ public final class CommonSubsequence {
         }
     }
 
-    /** Bytes that follow each other in both strings. */
+    /** A run of consecutive bytes that occurs in both strings. */
     private record Match(int inOne, int inOther, int length) {
 
         void write(boolean withLength, Reply reply) {
@@ -93,7 +96,8 @@ public final class CommonSubsequence {
         if ((one.length + 1L) * (other.length + 1L) > MOST_PAIRS) {
             throw new CommandException("ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len");
         }
-        // Two rows of lengths, and a bit for each pair in a set that doubles as it grows.
+        // The algorithm needs two rows of lengths, and one bit for each pair of positions in a bit set that doubles as
+        // it grows.
         database.room().borrow((other.length + 1L) * (2 * Integer.BYTES + one.length / 4));
         List<Match> matches = matches(one, other);
         int length = matches.stream().mapToInt(Match::length).sum();
@@ -122,7 +126,7 @@ public final class CommonSubsequence {
         return value == null ? EMPTY : value.content();
     }
 
-    /** What both have in common, the last first. */
+    /** Returns the runs that form the longest common subsequence, last run first. */
     private static List<Match> matches(byte[] one, byte[] other) {
         BitSet shortens = shortens(one, other);
         List<Match> matches = new ArrayList<>();
@@ -147,8 +151,8 @@ public final class CommonSubsequence {
     }
 
     /**
-     * For each pair of beginnings of the strings, whether more is in common without the last byte of the first one than without that
-     * of the other.
+     * Computes, for each pair of prefixes, whether dropping the last byte of the first prefix leaves a longer common
+     * subsequence than dropping the last byte of the second prefix.
      */
     private static BitSet shortens(byte[] one, byte[] other) {
         int width = other.length + 1;

@@ -14,7 +14,7 @@ import dev.huck.raft.api.WriteContext;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Commands for numbers, which are strings. */
+/** {@code INCR}, {@code DECR} and their variants, which treat a string as a number. */
 public final class Counters {
     private final Database database;
 
@@ -67,7 +67,7 @@ public final class Counters {
         database.set(context, key, old == null ? Value.plain(digits) : old.withContent(digits));
     }
 
-    /** The sum, if there is room for it. */
+    /** Returns the sum of two numbers, or throws the error of Redis if the sum overflows. */
     public static long sum(long value, long amount) {
         long sum = value + amount;
         if (((value ^ sum) & (amount ^ sum)) < 0) {
@@ -79,7 +79,7 @@ public final class Counters {
     private static long decrement(Command command) {
         long amount = command.integer(1);
         if (amount == Long.MIN_VALUE) {
-            throw new CommandException("ERR decrement would overflow"); // it can't be negated
+            throw new CommandException("ERR decrement would overflow"); // Long.MIN_VALUE can't be negated
         }
         return -amount;
     }

@@ -12,7 +12,10 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import org.jspecify.annotations.Nullable;
 
-/** Commands that estimate how many different elements there are; see {@link Registers}. */
+/**
+ * {@code PFADD}, {@code PFCOUNT} and {@code PFMERGE}, which estimate the number of distinct elements; see
+ * {@link Registers}.
+ */
 public final class HyperLogLogs {
     private final Database database;
 

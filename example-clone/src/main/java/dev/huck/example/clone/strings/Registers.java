@@ -8,16 +8,17 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A HyperLogLog: estimates how many different elements it was given. The bits of an element's hash name a register, which keeps
- * the longest run of zeros that was seen there.
+ * A HyperLogLog, which estimates the number of distinct elements added to it. Some bits of an element's hash select a
+ * register, which keeps the longest run of zeros seen in the remaining bits.
  *
- * <p>It is stored as Redis does it: {@code HYLL}, the encoding (8 bits), 24 bits that are zero, the last estimate (64 bits, the
- * lowest byte first), then the registers. They are dense, with 6 bits each from the lowest bit on; or sparse, as runs:
+ * <p>The stored format is that of Redis: {@code HYLL}, the encoding (8 bits), 24 zero bits, the cached estimate (64
+ * bits, little-endian), then the registers. The dense encoding has 6 bits for each register, starting at the lowest
+ * bit. The sparse encoding consists of runs:
  *
  * <ul>
  *   <li>{@code 00nnnnnn}: n + 1 registers are zero
- *   <li>{@code 01nnnnnn nnnnnnnn}: the same for long runs
- *   <li>{@code 1vvvvvnn}: n + 1 registers are v + 1
+ *   <li>{@code 01nnnnnn nnnnnnnn}: n + 1 registers are zero, for long runs
+ *   <li>{@code 1vvvvvnn}: n + 1 registers have the value v + 1
  * </ul>
  */
 final class Registers {
@@ -27,23 +28,26 @@ final class Registers {
     private static final int DENSE = 0;
     private static final int SPARSE = 1;
     private static final int DENSE_LENGTH = HEADER + COUNT * 6 / 8;
-    /** A sparse one that would be longer becomes dense, as in Redis. */
+    /** As in Redis, a sparse HyperLogLog that would exceed this length is converted to the dense encoding. */
     private static final int LONGEST_SPARSE = 3_000;
-    /** Runs can't have larger values. */
+    /** The largest register value that the sparse encoding can represent. */
     private static final int LARGEST_IN_RUN = 32;
-    /** In the highest byte of the last estimate: it is out of date. Reads can't store a new one. */
+    /**
+     * The flag in the highest byte of the cached estimate that marks the estimate as stale. The flag is always set,
+     * because a read can't store a new estimate.
+     */
     private static final byte OUTDATED = (byte) 0x80;
-    /** The bits of a hash that do not choose the register. */
+    /** The number of hash bits that are not used to select the register. */
     private static final int HASH_BITS = 50;
 
-    /** 1 / (2 ln 2). */
+    /** The bias correction constant, 1 / (2 ln 2). */
     private static final double ALPHA = 0.7213475204444817;
 
     private final byte[] values = new byte[COUNT];
-    /** Once it is, it stays so. */
+    /** Whether the dense encoding is used. A dense HyperLogLog never becomes sparse again. */
     private boolean isDense;
 
-    /** Reads a string; null, as the key does not exist, is an empty one. */
+    /** Decodes a stored HyperLogLog. Null, for a key that does not exist, yields an empty HyperLogLog. */
     static Registers of(byte @Nullable [] string) {
         Registers registers = new Registers();
         if (string != null) {
@@ -52,7 +56,7 @@ final class Registers {
         return registers;
     }
 
-    /** Adds all that a string has. */
+    /** Merges a stored HyperLogLog into this HyperLogLog. */
     void merge(byte[] string) {
         boolean hasHeader = string.length >= HEADER && Arrays.equals(string, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
         int encoding = hasHeader ? string[MAGIC.length] : -1;
@@ -76,7 +80,10 @@ final class Registers {
         return (((string[at] & 0xff) | (high << 8)) >> (bit & 7)) & 63;
     }
 
-    /** Returns how many registers the runs have; more than there are if they are damaged. */
+    /**
+     * Merges sparse runs, and returns the number of registers that they cover, which differs from the register count if
+     * the runs are corrupt.
+     */
     private int mergeRuns(byte[] string) {
         int register = 0;
         for (int at = HEADER; at < string.length && register <= COUNT; at++) {
@@ -105,7 +112,7 @@ final class Registers {
         return true;
     }
 
-    /** Returns whether the estimate may be another one now. */
+    /** Adds an element, and returns whether a register has changed. */
     boolean add(byte[] element) {
         long hash = hash(element);
         long zeros = hash >>> (Long.SIZE - HASH_BITS) | 1L << HASH_BITS;
@@ -132,7 +139,10 @@ final class Registers {
         return hash ^ hash >>> 47;
     }
 
-    /** The estimate. The formula is Ertl's (arXiv:1702.01284), as in Redis, so that it is the same to the last digit. */
+    /**
+     * Estimates the number of distinct elements. Like Redis, this method uses Ertl's formula (arXiv:1702.01284), so the
+     * two results are identical.
+     */
     long estimate() {
         int[] frequency = new int[64];
         for (byte value : values) {
@@ -181,7 +191,7 @@ final class Registers {
         return sum / 3;
     }
 
-    /** The string for these registers. */
+    /** Encodes the registers as the string to store at the key. */
     byte[] encode() {
         byte[] runs = isDense ? null : runs();
         ByteBuffer string = ByteBuffer.allocate(runs == null ? DENSE_LENGTH : HEADER + runs.length);
@@ -203,7 +213,7 @@ final class Registers {
         return bytes;
     }
 
-    /** The registers as runs; null if these are no shorter. */
+    /** Returns the sparse encoding of the registers, or null if they exceed the limits of that encoding. */
     private byte @Nullable [] runs() {
         ByteArrayOutputStream runs = new ByteArrayOutputStream();
         int start = 0;

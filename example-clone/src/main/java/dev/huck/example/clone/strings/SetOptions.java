@@ -6,11 +6,14 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import org.jspecify.annotations.Nullable;
 
-/** What follows the value in {@code SET key value}, or the key in {@code GETEX key}. */
+/** The parsed options of {@code SET} or {@code GETEX}. */
 final class SetOptions {
     private final Command command;
     private @Nullable TimeOption time;
-    /** Where the amount of time is. As in Redis the same option may be repeated, and only the last one counts. */
+    /**
+     * The index of the expiry amount argument. As in Redis, the same expiry option may be repeated, and the last
+     * occurrence wins.
+     */
     private int amount;
 
     private boolean ifAbsent;
@@ -67,35 +70,35 @@ final class SetOptions {
         amount = at + 1;
     }
 
-    /** Whether the key must not exist. */
+    /** Whether the value is set only if the key does not exist ({@code NX}). */
     boolean ifAbsent() {
         return ifAbsent;
     }
 
-    /** Whether the key must exist. */
+    /** Whether the value is set only if the key exists ({@code XX}). */
     boolean ifPresent() {
         return ifPresent;
     }
 
-    /** Whether the reply is the old value. */
+    /** Whether the reply is the previous value ({@code GET}). */
     boolean returnsOld() {
         return returnsOld;
     }
 
-    /** Whether an earlier deadline stays. */
+    /** Whether the key keeps its current TTL ({@code KEEPTTL}). */
     boolean keepsDeadline() {
         return keepsDeadline;
     }
 
-    /** Whether there is something to do with the deadline of an existing key. */
+    /** Whether the options set or remove the TTL of the key. */
     boolean changesDeadline() {
         return time != null || persists;
     }
 
     /**
-     * The deadline that the client wants.
+     * Returns the expiry time that the client requested, or {@link Deadlines#NONE}.
      *
-     * @param now in milliseconds; 0 to check only what does not depend on it
+     * @param now the current time in milliseconds; 0 to validate the argument independently of the time
      */
     long deadline(long now) {
         return time == null ? Deadlines.NONE : time.deadlineAhead(command.integer(amount), now, command.name());

@@ -16,7 +16,7 @@ import dev.huck.raft.api.ReadContext;
 import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 
-/** Commands that read and set whole strings. */
+/** {@code GET}, {@code SET} and the other commands that read or write whole strings. */
 public final class Strings {
     private static final String[] TIME = {
         "[EX seconds|PX milliseconds|EXAT unix-time-seconds|PXAT unix-time-milliseconds|KEEPTTL]",

@@ -14,7 +14,10 @@ import dev.huck.raft.api.Reply;
 import dev.huck.raft.api.WriteContext;
 import java.util.Arrays;
 
-/** Commands for parts of strings, and their length. */
+/**
+ * {@code APPEND}, {@code STRLEN}, {@code GETRANGE} and {@code SETRANGE}, which work on a part of a string or on its
+ * length.
+ */
 public final class Substrings {
     private static final byte[] EMPTY = {};
 
@@ -92,18 +95,18 @@ public final class Substrings {
                 command.length(2) == 0 ? length : overwrite(context, key, value, offset(command), command.bytes(2)));
     }
 
-    /** Writes over a string from an offset on, which may lie beyond its end. Returns its length. */
+    /** Overwrites a string from an offset, which may be beyond its end. Returns the new length of the string. */
     private int overwrite(WriteContext context, byte[] key, Value value, long offset, byte[] part) {
         int end = end(offset, part.length);
         database.room().takeString(value.content().length, end);
-        // Always a copy: a snapshot may still need the old one.
+        // The string is always copied, because a snapshot in progress may still need the old bytes.
         byte[] changed = Arrays.copyOf(value.content(), Math.max(end, value.content().length));
         System.arraycopy(part, 0, changed, (int) offset, part.length);
         database.set(context, key, value.withContent(changed));
         return changed.length;
     }
 
-    /** Where a part ends, unless that is too far. */
+    /** Returns the end offset of a written range, or throws if the string would exceed the maximum length. */
     public static int end(long offset, int length) {
         if (offset > Value.MAX_LENGTH - length) {
             throw new CommandException("ERR string exceeds maximum allowed size (proto-max-bulk-len)");

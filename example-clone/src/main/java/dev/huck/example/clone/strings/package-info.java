@@ -1,2 +1,2 @@
-/** Commands for strings, and for the counters, bits and HyperLogLogs that are kept in them. */
+/** Commands for strings, and for the counters, bitmaps and HyperLogLogs that are stored as strings. */
 package dev.huck.example.clone.strings;

@@ -23,12 +23,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles a command in another database than 0. Only the client's node knows what the client has selected, so there the command is
- * wrapped in one that names the database. Commands in database 0 stay as they are, and never get here.
+ * Runs a command in a database other than 0. Only the client's node knows which database the client has selected, so
+ * that node wraps the command in an internal command that names the database. Commands for database 0 are not wrapped
+ * and bypass this class.
  */
 public final class InDatabase implements Applier {
     private static final String NAME = "in-database";
-    /** The same for a command that needs no memory: it is accepted when there is none. */
+    /** The name of the wrapper for a command that needs no memory, which is accepted even when memory is full. */
     private static final String LEAN = "lean-in-database";
 
     private final Applier outer;
@@ -36,7 +37,7 @@ public final class InDatabase implements Applier {
     private final CommandTable commands;
     private final int number;
     private final Upgrade upgrade;
-    /** What the command has come in; null if it does not name its database yet. */
+    /** The wrapper in which the command arrived; null if the command has not been wrapped yet. */
     private final @Nullable Command wrapper;
 
     public InDatabase(
@@ -54,7 +55,10 @@ public final class InDatabase implements Applier {
         this.wrapper = wrapper;
     }
 
-    /** The node has to know these for their flags. They are unwrapped before the table is asked. */
+    /**
+     * Declares the wrapper commands, because the node needs their flags. Their handlers are never reached normally, as
+     * a wrapper is unwrapped before dispatch.
+     */
     public static void declare(CommandTable.Builder table) {
         table.group("server");
         table.write(NAME, atLeast(2), (context, command, reply) -> nested(), spec -> spec.flags("denyoom", "internal")
@@ -84,7 +88,7 @@ public final class InDatabase implements Applier {
         return Command.of(Transaction.takesMemory(commands, command) ? NAME : LEAN, words);
     }
 
-    /** The command in a wrapper. */
+    /** Returns the command that a wrapper contains. */
     public static Command unwrap(CommandTable commands, Command wrapper) {
         if (wrapper.count() < 2) {
             throw CommandException.syntax();
@@ -119,7 +123,7 @@ public final class InDatabase implements Applier {
         if (wrapper != null) {
             outer.read(selectedForRead(handler), command);
         } else {
-            replace(command); // Reads, too, may be routed again where the connection is not known.
+            replace(command); // Reads are wrapped too, because they may be routed again on a node that does not know the connection.
         }
     }
 
@@ -131,7 +135,7 @@ public final class InDatabase implements Applier {
     private WriteHandler selectedForWrite(WriteHandler handler, Command whole) {
         return (context, command, reply) -> {
             if (!upgrade.isComplete(context)) {
-                throw CommandException.unknown(whole); // As on nodes of the release.
+                throw CommandException.unknown(whole); // Nodes of the first release give the same error.
             }
             database.select(number);
             try {

@@ -12,15 +12,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** What a connection watches, and the commands that it has collected since {@code MULTI}. Belongs to its thread. */
+/**
+ * The transaction state of one connection: its watched keys and the commands queued since {@code MULTI}. Only the
+ * connection's thread uses this state.
+ */
 public final class Transaction {
-    /** Of all commands together: they become one entry of the log, and are kept in memory until then. */
+    /** The limit on the total size of the queued commands, which stay in memory until they become one log entry. */
     private static final long MOST_BYTES = 64 << 20;
 
-    /** What an object takes, roughly, beside its bytes. */
+    /** The approximate heap overhead of a queued command or watched key. */
     private static final int OVERHEAD = 100;
 
-    /** Keys that are watched, and since when. */
+    /** The keys of one {@code WATCH} command, and the time since which they are watched. */
     static final class Watch {
         private final List<byte[]> keys = new ArrayList<>();
         private final int database;
@@ -32,7 +35,10 @@ public final class Transaction {
             this.since = since;
         }
 
-        /** The client sees nothing older than this from now on. Any thread, but one. */
+        /**
+         * Sets the exact start time of the watch, after which the client sees no older data. Any thread may call this
+         * method, but only a single thread.
+         */
         void since(long nanos) {
             since = Math.max(since, nanos);
             isExact = true;
@@ -42,17 +48,17 @@ public final class Transaction {
     private final List<Watch> watches = new ArrayList<>();
     private final List<Command> queued = new ArrayList<>();
     private boolean isOpen;
-    /** Of the commands in the log. */
+    /** The encoded size of the queued commands in the log. */
     private long length;
-    /** Of everything here in memory. */
+    /** The heap memory that the queued commands and watched keys hold. */
     private long held;
 
     private boolean isBroken;
 
     /**
-     * Begins to collect commands.
+     * Starts to queue commands, for {@code MULTI}.
      *
-     * @throws CommandException if that has begun already
+     * @throws CommandException if a transaction is already open
      */
     void begin() {
         if (isOpen) {
@@ -61,15 +67,15 @@ public final class Transaction {
         isOpen = true;
     }
 
-    /** Whether it collects commands. */
+    /** Whether the connection has sent {@code MULTI}, so that its commands are queued. */
     boolean isOpen() {
         return isOpen;
     }
 
     /**
-     * Collects a command.
+     * Queues a command.
      *
-     * @throws CommandException if all of them are too long for one entry of the log, or for the node's memory
+     * @throws CommandException if the queued commands are too large for one log entry or for the node's memory budget
      */
     public void add(Caller caller, Command command) {
         if (isBroken) {
@@ -95,7 +101,9 @@ public final class Transaction {
         }
     }
 
-    /** A command that keeps no others in memory: clients' commands are slices of what was read from the network together. */
+    /**
+     * Copies a command if it pins a much larger buffer. A client's commands are slices of a shared network read buffer.
+     */
     private static Command alone(Command command) {
         int length = command.encodedLength();
         if (command.heldBytes() - command.ownBytes() <= length + length / 8) {
@@ -106,7 +114,7 @@ public final class Transaction {
         return Command.decode(copy.flip());
     }
 
-    /** A command could not be collected, if this collects any; so {@code EXEC} will fail. */
+    /** Makes {@code EXEC} fail because a command could not be queued. Does nothing outside of a transaction. */
     void fail(Caller caller) {
         if (isOpen()) {
             spoil(caller);
@@ -126,11 +134,11 @@ public final class Transaction {
     }
 
     /**
-     * Watches keys.
+     * Adds the keys of a {@code WATCH} command.
      *
-     * @param since a time that is not later than now
-     * @return takes the exact one
-     * @throws CommandException if that is too much for the node's memory; then {@code EXEC} will fail
+     * @param since a provisional start time, which is not later than the current time
+     * @return the watch, on which the exact start time is set later
+     * @throws CommandException if the keys exceed the node's memory budget, in which case {@code EXEC} will fail
      */
     Watch watch(Caller caller, Command watch, long since) {
         Watch keys = new Watch(caller.database(), since);
@@ -144,14 +152,14 @@ public final class Transaction {
         return keys;
     }
 
-    /** Whether it is known of all watched keys since when; if not, {@code WATCH} has not been answered yet. */
+    /** Whether the exact start time of every watch is known. If not, a {@code WATCH} has not been answered yet. */
     boolean isExact() {
         return watches.stream().allMatch(watch -> watch.isExact);
     }
 
     /**
-     * Refuses a transaction that would leave the connection in another database. The client's next command may be routed before it is
-     * known whether the transaction has run, and would then go to the wrong one.
+     * Refuses a transaction that would leave the connection in another database. The client's next command may be
+     * routed before the outcome of the transaction is known, and could then go to the wrong database.
      */
     void checkEndsIn(int first) {
         int last = first;
@@ -159,7 +167,7 @@ public final class Transaction {
             try {
                 last = command.name().equals("select") ? Arguments.database(command, 0) : last;
             } catch (CommandException e) {
-                // The client gets this error in the command's place.
+                // The client gets this error as the result of the SELECT within the EXEC reply.
             }
         }
         if (last != first) {
@@ -168,7 +176,7 @@ public final class Transaction {
         }
     }
 
-    /** Whether a command may need memory that deleting does not. */
+    /** Whether any queued command may add data, and so must be refused when memory is full. */
     boolean takesMemory(CommandTable commands) {
         return queued.stream().anyMatch(command -> takesMemory(commands, command));
     }
@@ -179,9 +187,9 @@ public final class Transaction {
     }
 
     /**
-     * Checks again whether the client may run all of it, and lets its scripts say whose they are.
+     * Checks the client's permissions for all queued commands again, and adds the user's name to queued scripts.
      *
-     * @throws CommandException if its rights have changed meanwhile
+     * @throws CommandException if the user has lost a permission since the command was queued
      */
     void check(Caller caller) {
         for (Command command : queued) {
@@ -193,7 +201,7 @@ public final class Transaction {
         queued.replaceAll(command -> Objects.requireNonNullElse(ScriptUser.withName(caller, command), command));
     }
 
-    /** All of it as one command for {@link Transactions#run}. */
+    /** Encodes the watched keys and queued commands as one command for {@link Transactions#run}. */
     public Command command(String name) {
         List<Object> words = new ArrayList<>();
         words.add(watches.stream().mapToInt(watch -> watch.keys.size()).sum());

@@ -27,13 +27,17 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * {@code MULTI} and what belongs to it. The client's node collects the commands; {@code EXEC} puts all of them into the log as
- * one. It says since when each watched key must not have changed, so nothing about connections has to be replicated.
+ * {@code MULTI}, {@code EXEC}, {@code DISCARD} and {@code WATCH}. The client's node queues the commands, and
+ * {@code EXEC} proposes them as one log entry. The entry includes the start time of each watch, so no connection state
+ * has to be replicated.
  */
 public final class Transactions {
-    /** What {@code EXEC} becomes. */
+    /** The name of the internal command that replaces {@code EXEC} in the log. */
     public static final String TRANSACTION = "transaction";
-    /** The same, if none of its commands needs memory: then it is accepted when there is none. */
+    /**
+     * The name of the internal command for a transaction that needs no memory, which is accepted even when memory is
+     * full.
+     */
     static final String LEAN = "lean-transaction";
 
     private static final String[] FLAGS = {"noscript", "loading", "stale", "fast", "allow_busy"};
@@ -42,12 +46,12 @@ public final class Transactions {
     private final Queues queues;
     private final Eviction eviction;
     private final CommandTable common;
-    /** By the names of their commands. */
+    /** The routing handlers, by command name. */
     private final Map<String, Step> steps = new HashMap<>();
 
     private CommandTable commands = CommandTable.EMPTY;
 
-    /** What a command does to its client's transaction, when it is routed. */
+    /** Applies a transaction control command to its client's transaction while the command is routed. */
     @FunctionalInterface
     private interface Step {
         void take(Applier applier, Command command, Transaction transaction);
@@ -86,7 +90,7 @@ public final class Transactions {
         declare(table, name, arity, step, Transactions::refuse, describe);
     }
 
-    /** Declares a command that {@link #route} handles, and what it does as a part of a transaction. */
+    /** Declares a command that {@link #route} handles, together with its behaviour inside a logged transaction. */
     private void declare(
             CommandTable.Builder table,
             String name,
@@ -98,7 +102,7 @@ public final class Transactions {
         table.local(name, arity, asPart, describe);
     }
 
-    /** Sets the commands that can be parts of a transaction. */
+    /** Sets the table of the commands that a transaction may contain. */
     public void consistOf(CommandTable table) {
         commands = table;
     }
@@ -109,15 +113,18 @@ public final class Transactions {
         }
     }
 
-    /** {@link #route} handles these; here they are parts of a transaction that no client has collected. */
+    /**
+     * Refuses a transaction control command inside a logged transaction. {@link #route} never queues such commands, so
+     * the entry was not built from a client's {@code MULTI}.
+     */
     private static void refuse(Command command, Reply reply) {
         reply.error("ERR '" + command.name() + "' can't be a part of a transaction");
     }
 
     /**
-     * Handles commands that begin, end or belong to a transaction, when they are routed.
+     * Handles a command that starts, ends or belongs to a transaction, while the command is routed.
      *
-     * @return false for any other command
+     * @return false if the command has nothing to do with a transaction
      */
     public boolean route(Applier applier, Command command) {
         Caller caller = applier.caller();
@@ -162,7 +169,10 @@ public final class Transactions {
         applier.reply(Reply::ok);
     }
 
-    /** Checks whether a command exists and has enough arguments. The rest is checked when it is executed, as in Redis. */
+    /**
+     * Checks that a command exists and has a valid number of arguments. As in Redis, everything else is checked when
+     * the command runs.
+     */
     private void accept(Command command, Transaction transaction, Caller caller) {
         CommandSpec spec = tableOf(command).spec(command);
         try {
@@ -172,7 +182,7 @@ public final class Transactions {
                         : CommandException.unknown(command);
             }
             if (!spec.arity().accepts(command.count())) {
-                spec.accept(command); // throws the error
+                spec.accept(command); // throws the error for a wrong number of arguments
             }
         } catch (CommandException e) {
             transaction.fail(caller);
@@ -184,7 +194,10 @@ public final class Transactions {
         return common.contains(command.name()) ? common : commands;
     }
 
-    /** Whether a command that the node would answer itself belongs to a transaction. */
+    /**
+     * Whether a built-in command, which the node would normally answer itself, must be queued in the client's open
+     * transaction.
+     */
     public boolean takes(Caller caller, Command command) {
         if (!(caller.attachment() instanceof Transaction transaction) || !transaction.isOpen()) {
             return false;
@@ -196,7 +209,10 @@ public final class Transactions {
         return true;
     }
 
-    /** The node has refused a command that may have been meant for a transaction. */
+    /**
+     * Makes the client's open transaction fail, if there is one, because the node has refused one of the client's
+     * commands.
+     */
     public static void refused(Caller caller) {
         if (caller.attachment() instanceof Transaction transaction) {
             transaction.fail(caller);
@@ -229,13 +245,13 @@ public final class Transactions {
         if (transaction.isExact()) {
             applier.replace(transaction.command(name));
         } else {
-            applier.prepare(() -> transaction.command(name)); // Once WATCH is answered.
+            applier.prepare(() -> transaction.command(name)); // The command is built only after WATCH has been answered.
         }
     }
 
     /**
-     * The read finds out exactly since when. It has to see all that this client may have seen, and run where the transaction is
-     * collected.
+     * Handles {@code WATCH} with a read that determines the exact start time. The read must see all writes that this
+     * client may have seen, and must run on the node that queues the transaction.
      */
     private void watch(Applier applier, Command command, Transaction transaction) {
         Caller caller = applier.caller();
@@ -249,7 +265,7 @@ public final class Transactions {
                 (context, same, reply) -> {
                     for (int i = 0; i < same.count(); i++) {
                         database.exists(
-                                context, same.bytes(i)); // If it has just expired, the log has to know that first.
+                                context, same.bytes(i)); // If the key has just expired, this lookup makes the log record the current time first.
                     }
                     watch.since(context.nanos());
                     reply.ok();
@@ -260,10 +276,10 @@ public final class Transactions {
     private record Watched(int database, byte[] key, long since) {}
 
     /**
-     * A transaction as the log has it.
+     * A transaction decoded from its log entry.
      *
-     * @param watched keys that must not have changed
-     * @param commands in order
+     * @param watched the watched keys, which must be unchanged for the transaction to run
+     * @param commands the queued commands, in order
      */
     private record Parts(List<Watched> watched, List<Command> commands) {
         static Parts of(Command transaction) {
@@ -319,7 +335,7 @@ public final class Transactions {
         try {
             commands.run(context, part, reply);
         } catch (CommandException e) {
-            // Commands check before they reply, so nothing of this one is there yet.
+            // Commands validate before they reply, so the failed command has not written a partial reply.
             reply.error(String.valueOf(e.getMessage()));
         }
     }

@@ -2,7 +2,7 @@ package dev.huck.example.clone.tree;
 
 import java.util.Arrays;
 
-/** Copies of arrays with more or fewer elements. */
+/** Helper methods that copy an array while inserting, removing or appending elements. */
 final class ArrayCopies {
     private ArrayCopies() {}
 

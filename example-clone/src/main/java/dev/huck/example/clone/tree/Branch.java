@@ -2,7 +2,10 @@ package dev.huck.example.clone.tree;
 
 import java.util.Arrays;
 
-/** A node with other nodes. Child {@code i} has the keys from {@code keys[i - 1]} (inclusive) to {@code keys[i]} (exclusive). */
+/**
+ * An inner node of the B+ tree. Child {@code i} holds the keys from {@code keys[i - 1]} (inclusive) to {@code keys[i]}
+ * (exclusive).
+ */
 final class Branch extends Node {
     Node[] children;
     final Counts counts;
@@ -62,7 +65,7 @@ final class Branch extends Node {
         counts.split(at, right.entries());
     }
 
-    /** Drops the children between two others. */
+    /** Drops all children strictly between the two given indexes. */
     void dropBetween(int first, int last) {
         if (first + 1 < last) {
             keys = first == 0
@@ -73,10 +76,10 @@ final class Branch extends Node {
         }
     }
 
-    /** Removes a child that has become empty, or merges it with a neighbour if both are small. */
+    /** Removes a child that has become empty, or merges the child with a neighbour if both are small. */
     void tidy(int at, Captures captures) {
         if (at >= children.length) {
-            return; // It was merged already.
+            return; // The child has already been merged into a neighbour.
         }
         if (children[at].size() == 0) {
             drop(at);
@@ -89,9 +92,9 @@ final class Branch extends Node {
 
     private boolean fitTogether(int left) {
         if (children[left].size() == 0) {
-            return false; // It is dropped next. Joined, an empty branch would leave a bound without a child.
+            return false; // The empty child is dropped next. Merging an empty branch would leave a separator key without a child.
         }
-        // At most half full, so that the next few writes do not split it again.
+        // The merged node is at most half full, so that the next few writes do not split it again.
         return children[left].size() + children[left + 1].size() <= KeyTree.CAPACITY / 2;
     }
 
@@ -102,7 +105,8 @@ final class Branch extends Node {
     }
 
     private void drop(int at) {
-        // The left neighbour takes over its key range; for the first child, the right one.
+        // The left neighbour takes over the key range of the dropped child, or the right neighbour if the first child
+        // is dropped.
         keys = keys.count() == 0 ? keys : keys.without(Math.max(0, at - 1));
         children = ArrayCopies.removed(children, at);
         counts.remove(at, at + 1);

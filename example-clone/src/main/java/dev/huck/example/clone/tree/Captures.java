@@ -8,22 +8,23 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks the captures of a tree that are still in use, and so which nodes must be copied before they are changed.
+ * Tracks which captures (point-in-time views) of a tree are in use, and so which tree nodes must be copied before they
+ * are changed.
  *
- * <p>Every node has the epoch in which it was created, and a capture ends an epoch. So nodes of later epochs are in no
- * capture.
+ * <p>Every tree node records the epoch in which it was created, and each capture starts a new epoch. So a node from a
+ * later epoch is not part of that capture.
  *
- * <p>During a capture of a large tree, most leaves are written to and so copied. The copies reuse arrays that the
- * previous capture no longer needs. Otherwise each capture would leave half a heap of garbage and cause long pauses.
+ * <p>While a large tree is captured, most leaves are written to and therefore copied. The copies reuse the arrays that
+ * the previous capture has released. Otherwise each capture would leave half a heap of garbage and cause long pauses.
  */
 final class Captures {
-    /** How many calls of {@link #refresh} there are between checks of the heap. */
+    /** The number of calls of {@link #refresh} between two checks of the heap usage. */
     private static final int LOOKS = 4096;
 
-    /** A captured moment. */
+    /** One point-in-time capture of the tree. */
     static final class Capture {
         private final long epoch;
-        /** Arrays that only this capture still needs. */
+        /** The arrays that the live tree has replaced, and that only this capture still needs. */
         private final Pool replaced = new Pool();
 
         private volatile boolean released;
@@ -32,13 +33,13 @@ final class Captures {
             this.epoch = epoch;
         }
 
-        /** Ends the use of this capture. Any thread. */
+        /** Releases this capture. Thread-safe. */
         void release() {
             released = true;
         }
     }
 
-    /** Arrays by length. */
+    /** A pool of reusable byte arrays, indexed by length. */
     private static final class Pool {
         private final TreeMap<Integer, ArrayDeque<byte[]>> all = new TreeMap<>();
 
@@ -46,7 +47,7 @@ final class Captures {
             all.computeIfAbsent(array.length, length -> new ArrayDeque<>()).push(array);
         }
 
-        /** Removes and returns an array that is at least this long and at most a quarter longer. */
+        /** Removes and returns a pooled array that has at least the given length and is at most a quarter longer. */
         byte @Nullable [] take(int length) {
             Map.@Nullable Entry<Integer, ArrayDeque<byte[]>> fitting = all.ceilingEntry(length);
             if (fitting == null || fitting.getKey() > length + length / 4) {
@@ -61,7 +62,7 @@ final class Captures {
     }
 
     private long epoch;
-    /** The last epoch whose nodes may still be read through a capture. */
+    /** The latest epoch whose nodes may still be read through a capture. */
     private long captured = -1;
 
     private final ArrayDeque<Capture> inUse = new ArrayDeque<>();
@@ -70,12 +71,12 @@ final class Captures {
 
     private int looks;
 
-    /** The epoch for new nodes. */
+    /** Returns the epoch to record in newly created tree nodes. */
     long epoch() {
         return epoch;
     }
 
-    /** Whether a node has to be copied before it is changed. */
+    /** Whether a tree node of the given epoch is part of a capture, and so must be copied before it is changed. */
     boolean hold(long nodeEpoch) {
         return nodeEpoch <= captured;
     }
@@ -89,7 +90,7 @@ final class Captures {
         return capture;
     }
 
-    /** Checks which captures were released. */
+    /** Discards the captures that have been released, and keeps their arrays for reuse. */
     void refresh() {
         if (++looks % LOOKS == 0 && isHeapHalfFull()) {
             forget();
@@ -107,22 +108,25 @@ final class Captures {
         captured = inUse.isEmpty() ? -1 : inUse.getLast().epoch;
     }
 
-    /** If so, keep no spare arrays: a node whose heap is full refuses writes. */
+    /**
+     * Whether more than half of the heap is used. No spare arrays are kept then, because a server with a full heap
+     * refuses writes.
+     */
     private static boolean isHeapHalfFull() {
         Runtime jvm = Runtime.getRuntime();
         return jvm.totalMemory() - jvm.freeMemory() > jvm.maxMemory() / 2;
     }
 
-    /** Drops the spare arrays, because most of the copies they were kept for will not be made. */
+    /** Drops the spare arrays, because most of the copies for which they were kept will not be made. */
     void forget() {
         spare.clear();
     }
 
     /**
-     * Copies an array of a captured node. The tree itself no longer needs the original.
+     * Copies an array of a captured tree node. The live tree must not use the original afterwards.
      *
-     * @param used how many bytes to copy
-     * @return an array that is at least this long and at most a quarter longer
+     * @param used the number of bytes to copy
+     * @return an array that has at least {@code used} bytes and is at most a quarter longer
      */
     byte[] copy(byte[] array, int used) {
         Pool pool = spare.get();

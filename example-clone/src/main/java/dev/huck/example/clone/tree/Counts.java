@@ -2,7 +2,10 @@ package dev.huck.example.clone.tree;
 
 import java.util.Arrays;
 
-/** How many entries are below each child of a branch, so that the n-th one is found without a look at those before it. */
+/**
+ * The number of entries below each child of a branch node, so that the n-th entry is found without visiting earlier
+ * entries.
+ */
 final class Counts {
     private long[] all;
 
@@ -22,7 +25,7 @@ final class Counts {
         all[at] += more;
     }
 
-    /** The entries below the first children. */
+    /** Returns the total number of entries below all children before the given child. */
     long before(int child) {
         long sum = 0;
         for (int i = 0; i < child; i++) {
@@ -35,7 +38,7 @@ final class Counts {
         return before(all.length);
     }
 
-    /** A child has given this many of its entries to a new one at its right. */
+    /** Records that a child was split, and that the given number of its entries moved to a new right sibling. */
     void split(int at, long given) {
         long[] more = new long[all.length + 1];
         System.arraycopy(all, 0, more, 0, at + 1);
@@ -45,14 +48,14 @@ final class Counts {
         all = more;
     }
 
-    /** Forgets the children from one (inclusive) to another (exclusive). */
+    /** Removes the counts of the children from index {@code from} (inclusive) to index {@code to} (exclusive). */
     void remove(int from, int to) {
         long[] rest = Arrays.copyOf(all, all.length - (to - from));
         System.arraycopy(all, to, rest, from, all.length - to);
         all = rest;
     }
 
-    /** Keeps the first children, and returns the rest. */
+    /** Keeps the counts before the given index, and returns the remaining counts. */
     Counts cut(int from) {
         Counts rest = new Counts(Arrays.copyOfRange(all, from, all.length));
         all = Arrays.copyOf(all, from);

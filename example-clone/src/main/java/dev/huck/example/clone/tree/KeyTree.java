@@ -8,51 +8,55 @@ import org.jspecify.annotations.Nullable;
  * A sorted map from byte strings to byte strings that can be captured in constant time: a copy-on-write B+ tree.
  *
  * <p>Until a capture is released, its nodes are copied before they are changed. So another thread may read a captured
- * {@link View} without a lock, if the view was passed with a happens-before relation (for example through an executor).
+ * {@link View} without a lock, provided that the view was handed over with a happens-before relation, for example
+ * through an executor.
  *
- * <p>Values may be marked, which costs those that are not nothing. The tree only keeps the mark; what it means is up to the
- * owner.
+ * <p>Each value has a one-bit mark, which adds no bytes to the value. The tree only stores the mark, and the owner of
+ * the tree defines its meaning.
  *
- * <p>Why not a hash table: keys are listed in order, listing by prefix reads only the matching part, every node writes
- * identical snapshots, and no choice of keys makes it slow.
+ * <p>A tree is used instead of a hash table because keys are listed in order, listing by prefix reads only the matching
+ * keys, every cluster node writes identical snapshots, and no choice of keys makes lookups slow.
  *
- * <p>Not thread-safe, except for views.
+ * <p>The tree is not thread-safe, but its captured views are.
  */
 public final class KeyTree implements SortedEntries {
-    /** Maximum number of entries in a leaf or children of a branch. A leaf's {@link Marks} are as many. */
+    /**
+     * The maximum number of entries in a leaf or of children in a branch. It equals the number of bits in a leaf's
+     * {@link Marks}.
+     */
     static final int CAPACITY = Long.SIZE;
-    /** Roughly what an entry takes besides its bytes. */
+    /** The approximate memory overhead of an entry, in addition to its key and value. */
     public static final int ENTRY = 16;
-    /** How many writes are executed together. */
+    /** The number of writes that are buffered and then executed together. */
     static final int TOGETHER = 16;
-    /** Longer values are written at once: they would use much memory while waiting, and gain little. */
+    /** Longer values are written immediately, because buffering them would use much memory and gain little. */
     private static final int LARGE = 1 << 16;
 
     private final Overwritten overwritten;
     private Node root = new Leaf(0, Keys.NONE, new PackedStrings(), 0);
     private long size;
-    /** Of all keys and values. */
+    /** The total length of all keys and values. */
     private long bytes;
 
     private final Captures captures = new Captures();
-    /** Keys of pending writes. They are executed before anything is read. */
+    /** The keys of the buffered writes, which are executed before any read. */
     private final byte[][] waitingKeys = new byte[TOGETHER][];
 
     private final byte[][] waitingValues = new byte[TOGETHER][];
     private int waiting;
-    /** Whether the value that was read last is marked. */
+    /** Whether the most recently read value is marked. */
     private boolean marked;
-    /** Whether pending writes are being executed. Still true afterwards if that failed halfway. */
+    /** Whether buffered writes are being executed. The flag stays true if the execution failed halfway. */
     private boolean settling;
     /** Keeps the JIT compiler from eliminating {@link #fetch}. */
     @SuppressWarnings("unused")
     private int fetched;
 
-    /** The tree at one moment. */
+    /** An immutable point-in-time view of the tree. */
     public static final class View implements SortedEntries {
         private final long size;
         private final Captures.Capture capture;
-        /** Null once released. */
+        /** The captured root node; null after the view has been released. */
         private volatile @Nullable Node root;
 
         private View(Node root, long size, Captures.Capture capture) {
@@ -61,7 +65,7 @@ public final class KeyTree implements SortedEntries {
             this.capture = capture;
         }
 
-        /** The number of entries. */
+        /** Returns the number of entries in this view. */
         public long size() {
             return size;
         }
@@ -70,7 +74,7 @@ public final class KeyTree implements SortedEntries {
             return Objects.requireNonNull(root, "released");
         }
 
-        /** Ends the use of this view, so that the tree may reuse its nodes. Any thread. */
+        /** Releases this view, so that the tree may reuse its nodes. Thread-safe. */
         public void release() {
             root = null;
             capture.release();
@@ -87,29 +91,32 @@ public final class KeyTree implements SortedEntries {
         }
     }
 
-    /** Visits entries in order. */
+    /** A callback that receives tree entries in key order. */
     @FunctionalInterface
     public interface Visitor {
         /**
-         * Visits an entry.
+         * Receives one entry of the tree.
          *
-         * @param key the key; must not be changed
+         * @param key the key, which the visitor must not modify
          * @param marked whether the value is marked
-         * @param bytes an array that contains the value; valid until this returns
+         * @param bytes an array that contains the value, valid only during this call
          * @param offset the value's offset in the array
          * @param length the value's length
-         * @return whether to continue
+         * @return whether the iteration should continue
          */
         boolean entry(byte[] key, boolean marked, byte[] bytes, int offset, int length);
     }
 
-    /** Is told when {@link #put} replaces a marked value, which may be later than the call. Must not use the tree. */
+    /**
+     * A listener that is notified when {@link #put} overwrites a marked value, possibly after that call has returned.
+     * The listener must not access the tree.
+     */
     @FunctionalInterface
     public interface Overwritten {
         void marked(byte[] key, byte[] value);
     }
 
-    /** A tree without marked values. */
+    /** Creates a tree whose owner uses no marked values. */
     public KeyTree() {
         this((key, value) -> {});
     }
@@ -118,19 +125,22 @@ public final class KeyTree implements SortedEntries {
         this.overwritten = overwritten;
     }
 
-    /** The number of entries. */
+    /** Returns the number of entries in the tree. */
     public long size() {
         settle();
         return size;
     }
 
-    /** Roughly the memory that it takes, in bytes. It depends on the entries alone, so it is the same on every node. */
+    /**
+     * Estimates the memory usage of the tree in bytes. The estimate depends only on the entries, so it is the same on
+     * every cluster node.
+     */
     public long weight() {
         settle();
         return bytes + size * ENTRY;
     }
 
-    /** Captures the current state, in constant time. The view must be released. */
+    /** Captures a point-in-time view in constant time. The caller must release the view. */
     public View capture() {
         settle();
         return new View(root, size, captures.begin());
@@ -142,7 +152,7 @@ public final class KeyTree implements SortedEntries {
         visit(root, from, visitor);
     }
 
-    /** The value of a key, or null. It must not be changed. */
+    /** Returns the value of a key, or null if the key does not exist. The caller must not modify the array. */
     public byte @Nullable [] get(byte[] key) {
         settle();
         Node node = root;
@@ -158,7 +168,7 @@ public final class KeyTree implements SortedEntries {
         return leaf.values.get(at);
     }
 
-    /** Returns the key at a position, counted from 0. */
+    /** Returns the key at a zero-based position in key order. */
     public byte[] nth(long rank) {
         settle();
         Node node = root;
@@ -191,12 +201,12 @@ public final class KeyTree implements SortedEntries {
         return before + ((Leaf) node).place(key);
     }
 
-    /** Whether the value that {@link #get} or {@link #remove} has returned last is marked. */
+    /** Whether the value most recently returned by {@link #get} or {@link #remove} is marked. */
     public boolean isMarked() {
         return marked;
     }
 
-    /** Sets the value of a key, unmarked. The caller must not change the arrays afterwards. */
+    /** Sets an unmarked value for a key. The caller must not modify the arrays afterwards. */
     public void put(byte[] key, byte[] value) {
         requireWhole();
         waitingKeys[waiting] = key;
@@ -207,7 +217,10 @@ public final class KeyTree implements SortedEntries {
         }
     }
 
-    /** Sets the value of a key, and marks it. Whatever it replaces is the caller's business. */
+    /**
+     * Sets a marked value for a key. The overwrite listener is not notified, so the caller must clean up the previous
+     * value.
+     */
     public void putMarked(byte[] key, byte[] value) {
         settle();
         captures.refresh();
@@ -215,10 +228,10 @@ public final class KeyTree implements SortedEntries {
     }
 
     /**
-     * Executes the pending writes.
+     * Executes the buffered writes.
      *
-     * <p>In a large tree, a write spends most of its time on cache misses: for a node, its keys, the next node. If
-     * several writes descend the tree together, the processor handles their cache misses in parallel.
+     * <p>In a large tree, a write spends most of its time on cache misses for each node and its keys. If several writes
+     * descend the tree together, the processor handles their cache misses in parallel.
      */
     public void settle() {
         if (waiting == 0) {
@@ -246,7 +259,7 @@ public final class KeyTree implements SortedEntries {
         captures.refresh();
         for (int i = 0; i < waiting; i++) {
             Leaf leaf = (Leaf) nodes[i];
-            // An earlier write may have split this leaf, or added a key to it.
+            // An earlier write of this batch may have split this leaf or added a key to it.
             boolean isUnchanged = leaf.keys == keys[i] && leaf.size() == counts[i];
             if (places[i] >= 0 && isUnchanged && !captures.hold(leaf.epoch)) {
                 bytes += waitingValues[i].length - leaf.values.length(places[i]);
@@ -262,10 +275,10 @@ public final class KeyTree implements SortedEntries {
     }
 
     /**
-     * Checks that no write failed halfway.
+     * Checks that no batch of writes has failed halfway.
      *
-     * @throws InternalError if one did, for example because memory ran out. It is an error so that the node rebuilds
-     *     the data
+     * @throws InternalError if a batch has failed, for example because memory ran out; an {@code Error} makes the
+     *     cluster node rebuild its data
      */
     private void requireWhole() {
         if (settling) {
@@ -273,7 +286,10 @@ public final class KeyTree implements SortedEntries {
         }
     }
 
-    /** Reads from each node. The reads do not depend on each other, so their cache misses overlap. */
+    /**
+     * Loads the keys of several tree nodes into the CPU cache. The reads are independent, so their cache misses
+     * overlap.
+     */
     private void fetch(Node[] nodes) {
         int sum = 0;
         for (Node node : nodes) {
@@ -289,7 +305,7 @@ public final class KeyTree implements SortedEntries {
             root = new Branch(captures.epoch(), Keys.NONE, new Node[] {root}, Counts.of(size));
             ((Branch) root).split(0, key);
         }
-        // Full nodes are split on the way down, so the parent always has room when a node is split.
+        // Full nodes are split on the way down, so the parent always has space for the new child of a split.
         Node node = root;
         while (node instanceof Branch branch) {
             int at = branch.childFor(key);
@@ -312,7 +328,7 @@ public final class KeyTree implements SortedEntries {
         }
     }
 
-    /** A second way down, but only for new keys: others change no number. */
+    /** Descends the tree a second time to increment the subtree counts. Only new keys need this pass. */
     private void countOneMore(byte[] key) {
         Node node = root;
         while (node instanceof Branch branch) {
@@ -323,7 +339,7 @@ public final class KeyTree implements SortedEntries {
         size++;
     }
 
-    /** Removes a key and returns its value, or null. */
+    /** Removes a key and returns its value, or null if the key did not exist. */
     public byte @Nullable [] remove(byte[] key) {
         byte[] value = get(key);
         if (value == null) {
@@ -340,7 +356,10 @@ public final class KeyTree implements SortedEntries {
         return value;
     }
 
-    /** Removes the keys from one (inclusive) to another (exclusive). Nodes between the two ends are dropped whole. */
+    /**
+     * Removes the keys from {@code from} (inclusive) to {@code to} (exclusive). Subtrees within the range are dropped
+     * as a whole.
+     */
     void remove(byte[] from, byte[] to) {
         settle();
         captures.refresh();
@@ -354,7 +373,7 @@ public final class KeyTree implements SortedEntries {
         }
     }
 
-    /** Returns how many there were. */
+    /** Removes a key range from a subtree, and returns the number of removed entries. */
     private long remove(Node node, byte[] from, byte[] to) {
         if (node instanceof Branch branch) {
             int first = branch.childFor(from);

@@ -6,27 +6,27 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
- * The sorted keys of a tree node, compared as unsigned bytes. {@link #with} and {@link #without} change this object unless it is
- * {@link #lent}, so use only their result afterwards.
+ * The sorted keys of a tree node, compared as unsigned bytes. {@link #with} and {@link #without} modify this object
+ * unless it is shared ({@link #lent}), so the caller must use only their result.
  *
- * <p>For each key there is a head: the eight bytes after the prefix that all keys share. The heads are in one array,
- * and most searches read nothing else, because fetching keys from memory costs more than comparing them.
+ * <p>The head of a key is the eight bytes that follow the common prefix of all keys. The heads are stored in one array,
+ * and most searches read only that array, because fetching keys from memory costs more than comparing them.
  */
 final class Keys {
     static final Keys NONE = new Keys(new PackedStrings(), 0, new long[0], 0, 0, 0).lent();
     private static final int DIFFER = -1;
-    /** Heads per cache line. */
+    /** The number of key heads in one CPU cache line. */
     private static final int LINE = 8;
 
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private ByteStrings all;
     private int count;
-    /** Length of a prefix that all keys have. */
+    /** The length of a prefix that all keys have in common. */
     private final int shared;
-    /** May have spare room at the end. */
+    /** The head of each key. The array may have spare capacity at the end. */
     private long[] heads;
-    /** The length of every key, or {@link #DIFFER}. */
+    /** The length that all keys have, or {@link #DIFFER} if their lengths differ. */
     private int length;
     /** The first sixteen bytes of the common prefix, padded with zeros. */
     private final long first;
@@ -62,12 +62,12 @@ final class Keys {
         return new Keys(all, shared, heads, length, first, bytes(lowest, Long.BYTES) & mask(shared - Long.BYTES));
     }
 
-    /** Eight bytes of a key as a signed number with the same order. */
+    /** Returns eight bytes of a key as a signed number that sorts like the bytes. */
     private static long head(byte[] key, int from) {
         return bytes(key, from) ^ Long.MIN_VALUE;
     }
 
-    /** Eight bytes of a key, padded with zeros. */
+    /** Returns eight bytes of a key as a number, padded with zeros if the key is shorter. */
     private static long bytes(byte[] key, int from) {
         if (key.length - from >= Long.BYTES) {
             return (long) LONG.get(key, from);
@@ -79,7 +79,7 @@ final class Keys {
         return bytes;
     }
 
-    /** A mask for the first {@code bytes} of eight bytes. */
+    /** Returns a bit mask that selects the first {@code bytes} bytes of a {@code long}. */
     private static long mask(int bytes) {
         return bytes <= 0 ? 0 : -1L << Math.max(0, Long.SIZE - 8 * bytes);
     }
@@ -88,12 +88,12 @@ final class Keys {
         return count;
     }
 
-    /** Reads from the array that a search needs, so that it is in the cache. */
+    /** Reads the array of key heads, so that it is in the CPU cache for the next search. */
     int touch() {
         return heads.length;
     }
 
-    /** These, for a copy of their node. From now on a change copies them first. */
+    /** Marks these keys as shared with a copy of their tree node, so that any later change copies them first. */
     Keys lent() {
         isLent = true;
         return this;
@@ -108,9 +108,9 @@ final class Keys {
     }
 
     /**
-     * Finds a key.
+     * Searches for a key.
      *
-     * @return its index, or {@code -1 - i} if it is missing and would be inserted at {@code i}
+     * @return the index of the key, or {@code -1 - i} if the key is missing and would be inserted at {@code i}
      */
     int find(byte[] key) {
         if (count == 0) {
@@ -121,8 +121,8 @@ final class Keys {
             return side < 0 ? -1 : -count - 1;
         }
         long head = head(key, shared);
-        // First compare one head per cache line. These reads are independent, so they overlap; those of a binary search
-        // do not.
+        // First compare one head per cache line. These reads are independent and so overlap, unlike the reads of a
+        // binary search.
         int low = 0;
         for (int i = LINE - 1; i < count; i += LINE) {
             low += heads[i] < head ? LINE : 0;
@@ -147,8 +147,8 @@ final class Keys {
     }
 
     /**
-     * Compares a key with the common prefix: 0 if it has the prefix, negative if it sorts before all keys that do,
-     * positive if after.
+     * Compares a key with the common prefix. Returns 0 if the key has the prefix, a negative number if it sorts before
+     * all keys with the prefix, and a positive number if it sorts after them.
      */
     private int side(byte[] key) {
         if (shared > 2 * Long.BYTES) {
@@ -161,7 +161,7 @@ final class Keys {
         return order == 0 && key.length < shared ? -1 : order;
     }
 
-    /** These keys with another one inserted. */
+    /** Returns these keys with another key inserted at an index. */
     Keys with(int at, byte[] key) {
         if (count == 0 || side(key) != 0) {
             return of(all.part(0, count).insert(at, key), count + 1);
@@ -185,7 +185,7 @@ final class Keys {
         } else if (isLent) {
             return copy().without(at);
         }
-        // The others may share more now, which the next split or merge makes use of.
+        // The remaining keys may have a longer common prefix, which is recomputed at the next split or merge.
         all = all.remove(at);
         count--;
         System.arraycopy(heads, at + 1, heads, at, count - at);
@@ -196,12 +196,12 @@ final class Keys {
         return new Keys(all.part(0, count), shared, Arrays.copyOf(heads, count), length, first, second);
     }
 
-    /** The keys from one index (inclusive) to another (exclusive). */
+    /** Returns the keys from index {@code from} (inclusive) to index {@code to} (exclusive). */
     Keys part(int from, int to) {
         return of(all.part(from, to), to - from);
     }
 
-    /** These keys followed by others. */
+    /** Returns the concatenation of these keys and the given keys. */
     Keys and(Keys right) {
         return of(all.and(right.all), count + right.count);
     }

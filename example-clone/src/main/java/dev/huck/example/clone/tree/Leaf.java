@@ -2,10 +2,10 @@ package dev.huck.example.clone.tree;
 
 import dev.huck.example.clone.tree.KeyTree.Overwritten;
 
-/** A node with keys and their values. */
+/** A leaf of the B+ tree, which holds keys and their values. */
 final class Leaf extends Node {
     ByteStrings values;
-    /** See {@link Marks}. */
+    /** One mark bit for each entry; see {@link Marks}. */
     private long marks;
 
     Leaf(long epoch, Keys keys, ByteStrings values, long marks) {
@@ -42,7 +42,7 @@ final class Leaf extends Node {
         return keys.get(from);
     }
 
-    /** The index of the first key that is not below this one. */
+    /** Returns the index of the first key that is greater than or equal to the given key. */
     int place(byte[] key) {
         int found = keys.find(key);
         return found < 0 ? -found - 1 : found;
@@ -58,7 +58,7 @@ final class Leaf extends Node {
         marks = Marks.insert(marks, at, mark);
     }
 
-    /** Replaces a value by an unmarked one. */
+    /** Replaces the value at an index with an unmarked value. */
     void set(int at, byte[] key, byte[] value, Overwritten overwritten) {
         if (isMarked(at)) {
             overwritten.marked(key, values.get(at));
@@ -67,7 +67,7 @@ final class Leaf extends Node {
         values = values.set(at, value);
     }
 
-    /** Replaces a value by a marked one. */
+    /** Replaces the value at an index with a marked value. */
     void mark(int at, byte[] value) {
         marks = Marks.set(marks, at, true);
         values = values.set(at, value);

@@ -2,7 +2,7 @@ package dev.huck.example.clone.tree;
 
 import java.util.Arrays;
 
-/** Strings of any length, each in its own array. These arrays are never changed. */
+/** A list of byte strings of any length, each in its own array. The arrays are never modified. */
 final class LooseStrings implements ByteStrings {
     private byte[][] all;
 
@@ -10,7 +10,7 @@ final class LooseStrings implements ByteStrings {
         this.all = all;
     }
 
-    /** Copies each string into its own array. */
+    /** Converts a packed list by copying each string into its own array. */
     static LooseStrings of(PackedStrings strings) {
         byte[][] all = new byte[strings.count()][];
         Arrays.setAll(all, strings::get);

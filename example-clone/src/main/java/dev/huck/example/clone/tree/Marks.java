@@ -1,6 +1,6 @@
 package dev.huck.example.clone.tree;
 
-/** Marks on the entries of a leaf, one bit each. */
+/** Operations on the bit set that holds one mark bit for each entry of a leaf. */
 final class Marks {
     private Marks() {}
 
@@ -12,7 +12,7 @@ final class Marks {
         return marked ? marks | 1L << at : marks & ~(1L << at);
     }
 
-    /** Makes room for an entry that is inserted. */
+    /** Inserts the mark bit of a new entry, shifting the bits of later entries. */
     static long insert(long marks, int at, boolean marked) {
         long shifted = (marks & below(at)) | ((marks & ~below(at)) << 1);
         return set(shifted, at, marked);
@@ -22,7 +22,7 @@ final class Marks {
         return (marks & below(at)) | ((marks >>> 1) & ~below(at));
     }
 
-    /** Those of the first entries. */
+    /** Returns only the mark bits of the first {@code count} entries. */
     static long first(long marks, int count) {
         return marks & below(count);
     }

@@ -2,7 +2,7 @@ package dev.huck.example.clone.tree;
 
 import java.util.Arrays;
 
-/** A node of a {@link KeyTree}. */
+/** A leaf or branch node of a {@link KeyTree}. */
 abstract sealed class Node permits Leaf, Branch {
     final long epoch;
     Keys keys;
@@ -12,13 +12,13 @@ abstract sealed class Node permits Leaf, Branch {
         this.keys = keys;
     }
 
-    /** The number of entries of a leaf or children of a branch. */
+    /** Returns the number of entries of a leaf, or the number of children of a branch. */
     abstract int size();
 
-    /** The number of entries in it or below it. */
+    /** Returns the number of entries in the subtree of this node. */
     abstract long entries();
 
-    /** The bytes of their keys and values, counted anew. */
+    /** Computes the total length of all keys and values in the subtree of this node. */
     abstract long bytes();
 
     boolean isFull() {
@@ -26,20 +26,20 @@ abstract sealed class Node permits Leaf, Branch {
     }
 
     /**
-     * Where to split: in the middle, or at the end if the new key is the largest, so that ascending inserts leave
-     * full nodes.
+     * Returns the index at which to split this node: the middle, or the end if the new key is the largest, so that
+     * ascending inserts leave full nodes.
      */
     int middle(byte[] key) {
         boolean beyond = Arrays.compareUnsigned(key, keys.get(keys.count() - 1)) > 0;
         return beyond ? size() - 1 : size() / 2;
     }
 
-    /** The smallest possible key in the right half if this node is split here. */
+    /** Returns the smallest possible key of the right half if this node is split at the given index. */
     abstract byte[] bound(int from);
 
     abstract Node copy(Captures captures);
 
-    /** Truncates this node and returns the rest. */
+    /** Truncates this node at the given index, and returns a new node with the removed part. */
     abstract Node cut(int from);
 
     /** Appends the content of the right neighbour, whose first key is at least {@code bound}. */

@@ -3,11 +3,13 @@ package dev.huck.example.clone.tree;
 import java.util.Arrays;
 
 /**
- * Short strings packed into a single array. Setting a string overwrites it in place. That produces little garbage and,
- * with millions of strings, few objects for the garbage collector to trace.
+ * A list of short byte strings packed into a single array, in which a string is overwritten in place. Packing produces
+ * little garbage, and leaves the garbage collector few objects to trace even with millions of strings.
  */
 final class PackedStrings implements ByteStrings {
-    /** Longer strings would make inserts and copies of a leaf slow. */
+    /**
+     * The maximum length of a packed string. Longer strings would make inserts into a leaf, and copies of a leaf, slow.
+     */
     static final int LONGEST = 512;
 
     private static final int DIFFER = -1;
@@ -15,13 +17,13 @@ final class PackedStrings implements ByteStrings {
     private static final byte[] NOTHING = {};
     private static final int SPARE_ENDS = 7;
 
-    /** Has spare room at the end. */
+    /** The concatenated strings. The array may have spare capacity at the end. */
     private byte[] bytes;
 
     private int count;
-    /** The length of every string, or {@link #DIFFER}. */
+    /** The length that all strings have, or {@link #DIFFER} if their lengths differ. */
     private int length;
-    /** The end of each string, if their lengths differ. May have spare room too. */
+    /** The end offset of each string, used only if the lengths differ. The array may have spare capacity. */
     private int[] ends;
 
     PackedStrings() {
@@ -39,7 +41,7 @@ final class PackedStrings implements ByteStrings {
         return count;
     }
 
-    /** The start of a string, which is the end of the previous one. */
+    /** Returns the start offset of a string, which is the end offset of the previous string. */
     private int start(int at) {
         if (length != DIFFER) {
             return at * length;
@@ -133,7 +135,10 @@ final class PackedStrings implements ByteStrings {
         }
     }
 
-    /** Returns the current array if the size fits, else a new one with an eighth of spare room for the next inserts. */
+    /**
+     * Returns the current array if its size is suitable, or else a new array with an eighth of spare capacity for later
+     * inserts.
+     */
     private byte[] room(int needed) {
         boolean fits = needed <= bytes.length && needed >= bytes.length / 2;
         return fits ? bytes : new byte[needed + needed / 8];

@@ -3,7 +3,7 @@ package dev.huck.example.clone.tree;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** The entries of a tree whose keys begin with a prefix, which is left out here. */
+/** A view of the tree entries whose keys start with a prefix. The methods take and return keys without that prefix. */
 public final class Region {
     private final KeyTree tree;
     private final byte[] prefix;
@@ -29,13 +29,13 @@ public final class Region {
         tree.remove(prefix, end(prefix));
     }
 
-    /** Removes all entries up to a key, and the one at it. */
+    /** Removes all entries up to and including the given key. */
     public void removeThrough(byte[] key) {
         byte[] last = at(prefix, key);
         tree.remove(prefix, Arrays.copyOf(last, last.length + 1));
     }
 
-    /** The entries whose keys go on with these bytes. */
+    /** Returns the sub-range whose prefix is this prefix followed by the given bytes. */
     public Region within(byte[] more) {
         return new Region(tree, at(prefix, more));
     }
@@ -48,17 +48,20 @@ public final class Region {
         return tree.rank(end(prefix)) - tree.rank(prefix);
     }
 
-    /** The number of keys before this one, which need not exist. */
+    /** Returns the number of keys in this range that sort before the given key, which need not exist. */
     public long rank(byte[] key) {
         return tree.rank(at(prefix, key)) - tree.rank(prefix);
     }
 
-    /** Returns the key at a position, counted from 0. */
+    /** Returns the key at a zero-based position in this range. */
     public byte[] nth(long rank) {
         return without(prefix, tree.nth(tree.rank(prefix) + rank));
     }
 
-    /** Visits the entries from a key on, which need not exist, in order. The visitor must not change the tree. */
+    /**
+     * Visits the entries in order, starting at {@code from}, which need not exist. The visitor must not modify the
+     * tree.
+     */
     public void visit(byte[] from, KeyTree.Visitor visitor) {
         visit(tree, prefix, from, visitor);
     }
@@ -81,12 +84,12 @@ public final class Region {
         return Arrays.copyOfRange(key, prefix.length, key.length);
     }
 
-    /** No key with the prefix is behind this one. */
+    /** Returns an exclusive upper bound for all keys that have the prefix. */
     private static byte[] end(byte[] prefix) {
         byte[] end = prefix.clone();
         int at = end.length - 1;
         while (++end[at] == 0) {
-            at--; // Carries over.
+            at--; // The byte overflowed, so carry into the previous byte.
         }
         return end;
     }

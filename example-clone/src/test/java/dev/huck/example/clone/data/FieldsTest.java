@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Maps in a value, packed and not. */
+/** Tests field maps in both their packed and their unpacked representation. */
 class FieldsTest {
     private final Elements elements = new Elements();
 

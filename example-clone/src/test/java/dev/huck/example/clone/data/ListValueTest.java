@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lists of many chunks. */
+/** Tests lists that span many chunks. */
 class ListValueTest {
     private final Elements elements = new Elements();
 
@@ -90,7 +90,7 @@ class ListValueTest {
         return removed;
     }
 
-    /** Few different ones, and some that fill a chunk alone. */
+    /** Returns one of a few distinct elements, some of which are large enough to fill a chunk. */
     private static byte[] element(RandomGenerator random) {
         byte[] element = new byte[random.nextInt(20) == 0 ? random.nextInt(3) * 600 : random.nextInt(3) * 20];
         Arrays.fill(element, (byte) random.nextInt(3));

@@ -19,7 +19,10 @@ import java.util.Locale;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** A switch that fails after it has stopped the application's writes. Both servers are mocks, as it has to fail at that moment. */
+/**
+ * Tests a switchover that fails after it has stopped the application's writes. Both servers are mocks, so that the
+ * failure happens at exactly that moment.
+ */
 class SwitchTest {
     private static final String SET = "CONFIG SET min-replicas-to-write ";
     private static final String OK = "+OK";
@@ -132,7 +135,7 @@ class SwitchTest {
         return new Server(socket.getInetAddress().getHostAddress(), socket.getLocalPort(), null, null, null);
     }
 
-    /** Serves one connection after the other. A reply of null closes the connection. */
+    /** Starts a mock server that serves one connection at a time. A null reply closes the connection. */
     private static ServerSocket listen(UnaryOperator<String> replies) throws IOException {
         ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         Thread thread = new Thread(() -> {
@@ -140,7 +143,7 @@ class SwitchTest {
                 try (Socket client = server.accept()) {
                     serve(client, replies);
                 } catch (IOException e) {
-                    // The test is over.
+                    // The test has closed the server socket.
                 }
             }
         });
@@ -154,7 +157,7 @@ class SwitchTest {
         for (String count = in.readLine(); count != null; count = in.readLine()) {
             List<String> words = new ArrayList<>();
             while (words.size() < Integer.parseInt(count.substring(1))) {
-                in.readLine(); // its length
+                in.readLine(); // skip the line with the argument's length
                 words.add(in.readLine());
             }
             words.set(0, words.get(0).toUpperCase(Locale.ROOT));

@@ -9,7 +9,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code NewerServersIT} tries most of these with real servers. */
+/**
+ * Tests the translation of replicated commands. {@code NewerServersIT} covers most of these cases with real servers.
+ */
 class TranslationTest {
     @ParameterizedTest
     @CsvSource(
@@ -27,7 +29,7 @@ class TranslationTest {
                 "xdelex s IDS 1 1-1 KEEPREF               | xdel s 1-1",
                 "xidmprecord s p i 1-1                    | ''",
                 "xcfgset s IDMP-DURATION 5                | ''",
-                // These stay as they are, so that the copy stops.
+                // These commands have no equivalent and stay unchanged, so that the copy stops with an error.
                 "hsetex h PXAT 5 FIELDS 1 f v             | hsetex h PXAT 5 FIELDS 1 f v",
                 "hsetex h FIELDS 1 f v PXAT 5             | hsetex h FIELDS 1 f v PXAT 5",
                 "xdelex s DELREF IDS 1 1-1                | xdelex s DELREF IDS 1 1-1"

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ScoreTest {
-    /** As C's printf writes them with 17 digits. */
+    /** The expected text is the output of C's {@code printf} with 17 significant digits. */
     @ParameterizedTest
     @CsvSource({
         "0.1, 0.10000000000000001",

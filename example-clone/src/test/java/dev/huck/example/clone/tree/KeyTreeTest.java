@@ -35,7 +35,7 @@ class KeyTreeTest {
         KeyTree tree = new KeyTree();
         NavigableMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
         for (int step = 0; step < 40_000; step++) {
-            // Grows at first, then shrinks, so that nodes split and join.
+            // The tree first grows and then shrinks, so that nodes are split and merged.
             boolean put = random.nextInt(100) < (step < 20_000 ? 70 : 30);
             byte[] key = key(random.nextInt(keys));
             if (put) {
@@ -56,7 +56,7 @@ class KeyTreeTest {
         }
     }
 
-    /** Some begin as others end, and differ in zeros alone, or far behind; some are empty. */
+    /** Some keys are prefixes of other keys, differ only in zero bytes or after a long common prefix, or are empty. */
     @ParameterizedTest
     @ValueSource(longs = {21, 22, 23, 24, 25, 26})
     void keysOfAnyBytesAreKeptInOrder(long seed) {
@@ -85,7 +85,10 @@ class KeyTreeTest {
         assertSame(model, entries(tree.capture()), "seed " + seed);
     }
 
-    /** Short ones lie side by side, and move when one of them grows or shrinks; long ones do not. */
+    /**
+     * Short values are packed side by side and move when a neighbour changes its length. Long values have their own
+     * arrays.
+     */
     @ParameterizedTest
     @ValueSource(longs = {41, 42, 43, 44, 45, 46})
     void valuesOfAnyLengthAreKept(long seed) {
@@ -218,7 +221,7 @@ class KeyTreeTest {
         assertArrayEquals(key(2), tree.get(key(1)));
     }
 
-    /** Also by those that are put together, and when nodes are split, joined or copied. */
+    /** Marks must also survive buffered writes, and the splitting, merging and copying of nodes. */
     @ParameterizedTest
     @ValueSource(longs = {61, 62, 63, 64, 65, 66})
     void marksStayWithTheirValues(long seed) {
@@ -261,7 +264,7 @@ class KeyTreeTest {
         assertEquals(expected, overwritten, "seed " + seed);
     }
 
-    /** Also in captures, and when nodes are split, joined, copied or dropped whole. */
+    /** Ranks must also be correct in captured views, and after nodes are split, merged, copied or dropped. */
     @ParameterizedTest
     @ValueSource(longs = {81, 82, 83, 84, 85, 86, 87, 88})
     @Tag("ci")
@@ -335,7 +338,7 @@ class KeyTreeTest {
                 .mapToDouble(times -> (double) (times - each) * (times - each) / each)
                 .sum();
         assertEquals(count, drawn.size());
-        // Its mean is the number of keys; ten standard deviations are sqrt(2 * 5000) * 10.
+        // The mean of the chi-square statistic is the number of keys; ten standard deviations are sqrt(2 * 5000) * 10.
         assertTrue(Math.abs(chiSquare - count) < 1_000, "chi-square " + chiSquare);
         assertArrayEquals(entries(tree.capture()).firstKey(), tree.nth(0));
         assertArrayEquals(entries(tree.capture()).lastKey(), tree.nth(count - 1));
@@ -366,7 +369,7 @@ class KeyTreeTest {
         }
         ExecutorService reader = Executors.newSingleThreadExecutor();
         try {
-            // Each is released when it was read, so that the next writes may use what it held.
+            // Each view is released after it has been read, so that later writes may reuse its arrays.
             for (int capture = 0; capture < 10; capture++) {
                 KeyTree.View before = tree.capture();
                 NavigableMap<byte[], byte[]> state = entries(before);
@@ -396,7 +399,7 @@ class KeyTreeTest {
     @Test
     void treeOfWhichAWriteFailedHalfwayTellsNothingAnyMore() {
         KeyTree tree = new KeyTree();
-        tree.put(null, key(1)); // Fails as it is carried out, as any write may when memory runs out.
+        tree.put(null, key(1)); // The buffered write fails when it is executed, as any write may when memory runs out.
         assertThrows(NullPointerException.class, tree::size);
         assertThrows(InternalError.class, tree::size);
         assertThrows(InternalError.class, () -> tree.put(key(1), key(1)));
@@ -412,7 +415,7 @@ class KeyTreeTest {
         assertArrayEquals(key(1), listed.get(0));
     }
 
-    /** The range empties one branch, and leaves little of the next. */
+    /** The removed range empties one branch and leaves only a small part of the next branch. */
     @Test
     void keysAfterALongRangeThatIsRemovedAreStillFound() {
         KeyTree tree = new KeyTree();
@@ -433,7 +436,7 @@ class KeyTreeTest {
         for (int i = 0; i < count; i++) {
             tree.put(ByteBuffer.allocate(4).putInt(i).array(), key(i));
         }
-        // Full nodes make no deeper tree than needed: each split leaves all but one entry on the left.
+        // Each split leaves all but one entry in the left node, so the tree has no more leaves than necessary.
         assertTrue(leaves(tree) <= count / (KeyTree.CAPACITY - 1) + 1, leaves(tree) + " leaves");
     }
 
