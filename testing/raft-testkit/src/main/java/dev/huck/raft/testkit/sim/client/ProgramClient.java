@@ -4,7 +4,6 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.testkit.sim.profile.FaultKind;
 import dev.huck.raft.testkit.sim.profile.Profile;
 import dev.huck.raft.testkit.sim.world.SimConnection;
-import dev.huck.raft.testkit.sim.world.SimEvent;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimReply;
@@ -17,9 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs a user's program: sends what it wants, and tells it what comes of that. */
 public final class ProgramClient {
-    private static final long MILLI = 1_000_000L;
     /** After this time without an answer, some connections are given up. */
-    private static final long PATIENCE = 3_000 * MILLI;
+    private static final long PATIENCE = 3_000 * ReconnectingClient.MILLI;
 
     private final SimWorld world;
     private final StormProgram program;
@@ -47,7 +45,7 @@ public final class ProgramClient {
 
     /** Starts the program. */
     public void start() {
-        callers.forEach(Caller::later);
+        callers.forEach(Caller::scheduleSoon);
     }
 
     /** Tells it that no more faults happen. */
@@ -67,12 +65,16 @@ public final class ProgramClient {
 
     /** Breaks off one of its connections. */
     public boolean hangUp(SimRandom random) {
-        return callers.get(random.nextInt(callers.size())).hangUp();
+        return callers.get(random.nextInt(callers.size())).disconnect();
     }
 
     /** Breaks off all of them. */
     public void leave() {
-        callers.forEach(Caller::hangUp);
+        callers.forEach(Caller::disconnect);
+    }
+
+    private int firstConnectionNumber(int index) {
+        return number * 100_000 + index * 10_000;
     }
 
     private void checked(Runnable step) {
@@ -84,13 +86,11 @@ public final class ProgramClient {
     }
 
     /** One of those who send for it, each on a connection of its own. */
-    private final class Caller implements SimConnection.Peer {
+    private final class Caller extends ReconnectingClient {
         /** Of its connection, from 0. */
         private final int index;
 
-        private final int unique;
-        private final SimRandom random;
-        private final Line line;
+        private int lastConnectionNumber;
         /** Whether it waits for an answer as long as there can be one. */
         private boolean insists;
 
@@ -98,58 +98,52 @@ public final class ProgramClient {
         private long since;
 
         Caller(List<SimHost> hosts, int index) {
+            super(
+                    ProgramClient.this.world,
+                    hosts,
+                    "program " + number,
+                    firstConnectionNumber(index),
+                    ProgramClient.this.world.random("program " + number + " line " + index));
             this.index = index;
-            this.unique = number * 100_000 + index * 10_000;
-            this.random = world.random("program " + number + " line " + index);
-            this.line = new Line(world, hosts, this, "program " + number, unique, random);
+            this.lastConnectionNumber = firstConnectionNumber(index);
         }
 
-        void later() {
-            world.planIn(20 * MILLI + random.nextLong(80 * MILLI), SimEvent.Kind.CLIENT, unique, this::act);
+        @Override
+        int newConnectionNumber() {
+            return ++lastConnectionNumber;
         }
 
-        private void act() {
+        @Override
+        void onConnected() {
+            insists = !mayBeLeftAlone && random.nextBoolean();
+        }
+
+        @Override
+        void act() {
             if (program.isFinished()) {
                 return;
             }
-            later();
-            SimConnection open = line.connection() == null ? connect() : line.connection();
+            scheduleSoon();
+            SimConnection open = ensureConnected();
             if (open == null) {
                 return;
             }
             if (asked == null) {
                 checked(() -> asked = program.next(index, world.now()));
                 if (asked != null) {
-                    line.tell("sends to n" + line.node(), asked, "");
+                    trace("sends to n" + node(), asked, "");
                     since = world.now();
                     open.send(List.of(asked), done);
                 }
-            } else if (world.now() - since > PATIENCE && !(insists && line.isServed())) {
-                hangUp();
+            } else if (world.now() - since > PATIENCE && !(insists && isServerAlive())) {
+                disconnect();
             }
-        }
-
-        private @Nullable SimConnection connect() {
-            SimConnection opened = line.connect();
-            if (opened != null) {
-                insists = !mayBeLeftAlone && random.nextBoolean();
-            }
-            return opened;
-        }
-
-        boolean hangUp() {
-            SimConnection open = line.connection();
-            if (open != null) {
-                open.leave();
-                disconnected();
-            }
-            return open != null;
         }
 
         @Override
         public void replied(SimConnection from, List<SimReply> replies) {
             for (SimReply reply : replies) {
-                if (from == line.connection()) {
+                if (from == connection()) {
                     replied(reply);
                 }
             }
@@ -158,15 +152,15 @@ public final class ProgramClient {
         private void replied(SimReply reply) {
             Command command = asked;
             if (command == null) {
-                world.violated("answers", "program " + number + " gets a reply too many: " + reply);
+                world.violated("answers", name + " gets a reply too many: " + reply);
                 return;
             }
             String text = reply.bytes() == null ? reply.text() : new String(reply.bytes(), StandardCharsets.UTF_8);
-            line.tell("learns of", command, " '" + text + "'");
+            trace("learns of", command, " '" + text + "'");
             if (reply.isError() && String.valueOf(text).matches("(TRY|CLUSTERDOWN|BUSY|LOADING|MACHINE|UNKNOWN) .*")) {
-                hangUp();
+                disconnect();
                 if (String.valueOf(text).startsWith("TRY ")) {
-                    line.follow(String.valueOf(text).substring(4));
+                    follow(String.valueOf(text).substring(4));
                 }
             } else {
                 asked = null;
@@ -176,14 +170,7 @@ public final class ProgramClient {
         }
 
         @Override
-        public void closed(SimConnection from) {
-            if (from == line.connection()) {
-                disconnected();
-            }
-        }
-
-        private void disconnected() {
-            line.ended();
+        void onDisconnected() {
             Command lost = asked;
             asked = null;
             if (lost != null) {

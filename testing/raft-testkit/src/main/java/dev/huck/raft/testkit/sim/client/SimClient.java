@@ -7,10 +7,7 @@ import dev.huck.raft.testkit.check.ClientOperation.Outcome;
 import dev.huck.raft.testkit.sim.machine.SimMachine;
 import dev.huck.raft.testkit.sim.profile.Profile;
 import dev.huck.raft.testkit.sim.world.SimConnection;
-import dev.huck.raft.testkit.sim.world.SimEvent;
 import dev.huck.raft.testkit.sim.world.SimHost;
-import dev.huck.raft.testkit.sim.world.SimProcess;
-import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimReply;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.util.ArrayDeque;
@@ -23,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A client with one connection at a time. It sends commands in batches, of which several may be in flight, follows
  * {@code TRY} to other nodes, and abandons silent ones. It never repeats a command.
  */
-public final class SimClient implements SimConnection.Peer {
-    private static final long MILLI = 1_000_000L;
+public final class SimClient extends ReconnectingClient {
     private static final long PATIENCE = 3_000 * MILLI;
     private static final int MOST_OUTSTANDING = 24;
 
@@ -32,35 +28,21 @@ public final class SimClient implements SimConnection.Peer {
     private static final ClientOperation SETTING =
             new ClientOperation(0, 0, ClientOperation.Kind.GET, 0, 0, Consistency.LOW, 0);
 
-    private final SimWorld world;
-    private final List<SimHost> hosts;
     private final Workload workload;
     private final Profile profile;
-    private final SimRandom random;
-    private final int number;
     private final Deque<ClientOperation> outstanding = new ArrayDeque<>();
-    private @Nullable SimConnection connection;
     private int connectionNumber;
     /** The connection's read settings; null for the node's default. */
     private @Nullable Reading reading;
 
-    private int target;
     private boolean quiet;
     private boolean finished;
     private long finalOperation;
 
     public SimClient(SimWorld world, List<SimHost> hosts, Workload workload, Profile profile, int number) {
-        this.world = world;
-        this.hosts = hosts;
+        super(world, hosts, "client " + number, number, world.random("client " + number));
         this.workload = workload;
         this.profile = profile;
-        this.number = number;
-        this.random = world.random("client " + number);
-        this.target = random.nextInt(hosts.size());
-    }
-
-    public void start() {
-        later(random.nextLong(200 * MILLI));
     }
 
     /** From now on, sends only one last write, which must succeed. */
@@ -75,49 +57,46 @@ public final class SimClient implements SimConnection.Peer {
 
     /** Disconnects without waiting for answers, and reconnects to another node. */
     public boolean hangUp() {
-        SimConnection open = connection;
-        if (open != null) {
-            world.trace(-1, "client " + number + " hangs up");
-            open.leave();
-            disconnected();
-            target = random.nextInt(hosts.size());
+        if (connection() != null) {
+            world.trace(-1, name + " hangs up");
         }
-        return open != null;
+        return disconnect();
     }
 
-    private void later(long delay) {
-        world.planIn(delay, SimEvent.Kind.CLIENT, number, this::act);
+    @Override
+    int newConnectionNumber() {
+        connectionNumber = workload.newConnection();
+        return connectionNumber;
     }
 
-    private void act() {
+    @Override
+    void act() {
         if (finished) {
             return;
         }
-        SimConnection open = connection == null ? connect() : connection;
+        SimConnection open = ensureConnected();
         if (open == null) {
-            later(20 * MILLI + random.nextLong(80 * MILLI));
+            scheduleSoon();
             return;
         }
         ClientOperation oldest = oldest();
         if (oldest != null && world.now() - oldest.invoked > PATIENCE) {
-            world.trace(-1, "client " + number + " gives up on " + oldest);
-            open.leave();
-            disconnected();
-            target = random.nextInt(hosts.size());
-            later(5 * MILLI);
+            world.trace(-1, name + " gives up on " + oldest);
+            disconnect();
+            schedule(5 * MILLI);
             return;
         }
         if (quiet) {
             if (outstanding.isEmpty()) {
                 send(open, 1);
             }
-            later(300 * MILLI);
+            schedule(300 * MILLI);
             return;
         }
         if (outstanding.size() < MOST_OUTSTANDING && world.now() >= profile.silentUntil) {
             send(open, 1 + random.nextInt(profile.pipeline));
         }
-        later(MILLI + random.exponential(profile.thinkNanos));
+        schedule(MILLI + random.exponential(profile.thinkNanos));
     }
 
     private @Nullable ClientOperation oldest() {
@@ -127,20 +106,6 @@ public final class SimClient implements SimConnection.Peer {
             }
         }
         return null;
-    }
-
-    private @Nullable SimConnection connect() {
-        SimProcess process = hosts.get(target).process();
-        if (process == null || !process.isAlive()) {
-            target = random.nextInt(hosts.size());
-            return null;
-        }
-        connectionNumber = workload.newConnection();
-        SimConnection opened = new SimConnection(
-                world, process, this, connectionNumber, world.random("connection " + connectionNumber));
-        opened.connect();
-        connection = opened;
-        return opened;
     }
 
     private void send(SimConnection open, int count) {
@@ -164,7 +129,7 @@ public final class SimClient implements SimConnection.Peer {
             outstanding.add(operation);
             commands.add(SimMachine.command(operation.kind, operation.key, operation.id, workload.ballast()));
             if (world.isTraced()) {
-                world.trace(-1, "client " + number + " sends to n" + (target + 1) + " " + operation);
+                world.trace(-1, name + " sends to n" + node() + " " + operation);
             }
         }
         open.send(commands, first);
@@ -172,7 +137,7 @@ public final class SimClient implements SimConnection.Peer {
 
     @Override
     public void replied(SimConnection from, List<SimReply> replies) {
-        if (from != connection) {
+        if (from != connection()) {
             return;
         }
         String redirect = null;
@@ -180,7 +145,7 @@ public final class SimClient implements SimConnection.Peer {
         for (SimReply reply : replies) {
             ClientOperation operation = outstanding.poll();
             if (operation == null) {
-                world.violated("answers", "client " + number + " gets a reply too many: " + reply);
+                world.violated("answers", name + " gets a reply too many: " + reply);
                 return;
             }
             if (operation == SETTING) {
@@ -191,7 +156,7 @@ public final class SimClient implements SimConnection.Peer {
             }
             workload.answered(operation, reply);
             if (world.isTraced()) {
-                world.trace(-1, "client " + number + " learns " + operation + text(reply));
+                world.trace(-1, name + " learns " + operation + text(reply));
             }
             if (operation.outcome == Outcome.DONE && operation.id == finalOperation) {
                 finished = true;
@@ -204,9 +169,11 @@ public final class SimClient implements SimConnection.Peer {
             }
         }
         if (refused && outstanding.isEmpty()) {
-            from.leave();
-            disconnected();
-            target = redirect == null ? random.nextInt(hosts.size()) : host(redirect);
+            if (redirect == null) {
+                disconnect();
+            } else if (!follow(redirect)) {
+                world.violated("answers", "a client is redirected to " + redirect + ", which is no node's address");
+            }
         }
     }
 
@@ -214,26 +181,8 @@ public final class SimClient implements SimConnection.Peer {
         return reply.text() == null ? "" : " '" + reply.text() + "'";
     }
 
-    private int host(String address) {
-        for (SimHost host : hosts) {
-            if (host.wasAt(address)) {
-                return host.number();
-            }
-        }
-        world.violated("answers", "a client is sent to " + address + ", where nobody is");
-        return 0;
-    }
-
     @Override
-    public void closed(SimConnection from) {
-        if (from == connection) {
-            disconnected();
-            target = random.nextInt(hosts.size());
-        }
-    }
-
-    private void disconnected() {
-        connection = null;
+    void onDisconnected() {
         reading = null;
         for (ClientOperation operation : outstanding) {
             if (operation != SETTING) {

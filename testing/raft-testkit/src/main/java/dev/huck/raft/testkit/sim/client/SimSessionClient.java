@@ -6,10 +6,7 @@ import dev.huck.raft.testkit.check.ClientOperation.Outcome;
 import dev.huck.raft.testkit.sim.machine.SimMachine;
 import dev.huck.raft.testkit.sim.profile.Profile;
 import dev.huck.raft.testkit.sim.world.SimConnection;
-import dev.huck.raft.testkit.sim.world.SimEvent;
 import dev.huck.raft.testkit.sim.world.SimHost;
-import dev.huck.raft.testkit.sim.world.SimProcess;
-import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimReply;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.util.ArrayDeque;
@@ -25,16 +22,11 @@ import org.jspecify.annotations.Nullable;
  * answer at any node, until it gets one or is told that its session has ended. It never waits for earlier attempts, so
  * several attempts of a command may be in progress.
  */
-public final class SimSessionClient implements SimConnection.Peer {
-    private static final long MILLI = 1_000_000L;
+public final class SimSessionClient extends ReconnectingClient {
     private static final long PATIENCE = 1_500 * MILLI;
 
-    private final SimWorld world;
-    private final List<SimHost> hosts;
     private final Workload workload;
     private final Profile profile;
-    private final SimRandom random;
-    private final int number;
 
     /** Numbered commands without an answer, oldest first. */
     private final Deque<ClientOperation> unanswered = new ArrayDeque<>();
@@ -49,8 +41,6 @@ public final class SimSessionClient implements SimConnection.Peer {
     private long session;
     private long headNumber = 1;
     private int order;
-    private @Nullable SimConnection connection;
-    private int target;
     private boolean retry;
     private boolean quiet;
     private boolean finished;
@@ -59,17 +49,9 @@ public final class SimSessionClient implements SimConnection.Peer {
     private record Sent(@Nullable ClientOperation operation, long at) {}
 
     public SimSessionClient(SimWorld world, List<SimHost> hosts, Workload workload, Profile profile, int number) {
-        this.world = world;
-        this.hosts = hosts;
+        super(world, hosts, "session client " + number, 1_000 + number, world.random("session client " + number));
         this.workload = workload;
         this.profile = profile;
-        this.number = number;
-        this.random = world.random("session client " + number);
-        this.target = random.nextInt(hosts.size());
-    }
-
-    public void start() {
-        later(random.nextLong(200 * MILLI));
     }
 
     /** From now on, loses no replies, and sends only one last write, which must succeed. */
@@ -82,27 +64,19 @@ public final class SimSessionClient implements SimConnection.Peer {
         return finished;
     }
 
-    private void later(long delay) {
-        world.planIn(delay, SimEvent.Kind.CLIENT, 1_000 + number, this::act);
-    }
-
-    private void act() {
+    @Override
+    void act() {
         if (finished) {
             return;
         }
         Sent oldest = sent.peek();
-        if (connection != null && oldest != null && world.now() - oldest.at > PATIENCE) {
-            leave();
+        if (oldest != null && world.now() - oldest.at > PATIENCE) {
+            disconnect();
         }
-        SimConnection open = connection;
+        SimConnection open = ensureConnected();
         if (open == null) {
-            open = connect();
-            if (open == null) {
-                later(20 * MILLI + random.nextLong(80 * MILLI));
-                return;
-            }
-            // Sends unanswered commands first, in order.
-            retry = true;
+            scheduleSoon();
+            return;
         }
         if (session == 0) {
             if (sent.isEmpty()) {
@@ -112,7 +86,7 @@ public final class SimSessionClient implements SimConnection.Peer {
         } else if (quiet || world.now() >= profile.silentUntil) {
             send(open);
         }
-        later(MILLI + random.exponential(quiet ? 100 * MILLI : profile.thinkNanos));
+        schedule(MILLI + random.exponential(quiet ? 100 * MILLI : profile.thinkNanos));
     }
 
     private void send(SimConnection open) {
@@ -145,69 +119,50 @@ public final class SimSessionClient implements SimConnection.Peer {
         if (world.isTraced()) {
             world.trace(
                     -1,
-                    "session client " + number + " sends to n" + (target + 1) + " number " + at + " of " + session
-                            + " (first unanswered " + headNumber + "): " + operation);
+                    name + " sends to n" + node() + " number " + at + " of " + session + " (first unanswered "
+                            + headNumber + "): " + operation);
         }
         Command write = SimMachine.command(operation.kind, operation.key, operation.id, 0);
         return Command.of(
                 "raft", "session", "do", session, at, headNumber, write.name(), write.string(0), write.string(1));
     }
 
-    private @Nullable SimConnection connect() {
-        SimProcess process = hosts.get(target).process();
-        if (process == null || !process.isAlive()) {
-            target = random.nextInt(hosts.size());
-            return null;
-        }
-        int connectionNumber = workload.newConnection();
-        SimConnection opened = new SimConnection(
-                world, process, this, connectionNumber, world.random("connection " + connectionNumber));
-        opened.connect();
-        connection = opened;
-        return opened;
+    @Override
+    int newConnectionNumber() {
+        return workload.newConnection();
     }
 
-    private void leave() {
-        SimConnection open = connection;
-        if (open != null) {
-            open.leave();
-        }
-        disconnected();
+    @Override
+    void onConnected() {
+        // Unanswered commands are sent first, in order.
+        retry = true;
     }
 
-    private void disconnected() {
-        connection = null;
+    @Override
+    void onDisconnected() {
         for (Sent each : sent) {
             if (each.operation != null) {
                 doubtful.add(each.operation);
             }
         }
         sent.clear();
-        target = random.nextInt(hosts.size());
-    }
-
-    @Override
-    public void closed(SimConnection from) {
-        if (from == connection) {
-            disconnected();
-        }
     }
 
     @Override
     public void replied(SimConnection from, List<SimReply> replies) {
-        if (from != connection) {
+        if (from != connection()) {
             return;
         }
         if (!quiet && random.chance(profile.sessions.lost())) {
-            world.trace(-1, "session client " + number + " loses " + replies.size() + " replies");
-            leave();
+            world.trace(-1, name + " loses " + replies.size() + " replies");
+            disconnect();
             return;
         }
         boolean again = false;
         for (SimReply reply : replies) {
             Sent to = sent.poll();
             if (to == null) {
-                world.violated("answers", "session client " + number + " gets a reply too many: " + reply);
+                world.violated("answers", name + " gets a reply too many: " + reply);
                 return;
             }
             if (to.operation == null) {
@@ -220,21 +175,21 @@ public final class SimSessionClient implements SimConnection.Peer {
             }
         }
         if (again) {
-            int asked = target;
-            leave();
+            int asked = node();
+            disconnect();
             if (quiet) {
-                follow(asked, replies.get(replies.size() - 1));
+                chooseNextNode(asked, replies.get(replies.size() - 1));
             }
         }
     }
 
     /** Once faults are over it has a deadline, which it could miss by trying nodes at random. */
-    private void follow(int asked, SimReply reply) {
+    private void chooseNextNode(int asked, SimReply reply) {
         String text = String.valueOf(reply.text());
         if (text.startsWith("BUSY session ") || text.startsWith("GAP ")) {
-            target = asked;
+            reconnectTo(asked);
         } else if (text.startsWith("TRY ")) {
-            hosts.stream().filter(host -> host.wasAt(text.substring(4))).forEach(host -> target = host.number());
+            follow(text.substring(4));
         }
     }
 
@@ -254,7 +209,7 @@ public final class SimSessionClient implements SimConnection.Peer {
     /** Handles the answer to an attempt; returns false if the command has to be repeated. */
     private boolean answer(ClientOperation operation, SimReply reply) {
         if (world.isTraced()) {
-            world.trace(-1, "session client " + number + " learns of #" + operation.id + " " + reply.text());
+            world.trace(-1, name + " learns of #" + operation.id + " " + reply.text());
         }
         if (reply.bytes() != null) {
             workload.answered(operation, reply);

@@ -3,7 +3,6 @@ package dev.huck.raft.testkit.sim.client;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.testkit.sim.profile.Profile;
 import dev.huck.raft.testkit.sim.world.SimConnection;
-import dev.huck.raft.testkit.sim.world.SimEvent;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimReply;
@@ -14,10 +13,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /** Sends a user's commands, follows redirections, and only requires that every command is answered in the end. */
-public final class StormClient implements SimConnection.Peer {
+public final class StormClient extends ReconnectingClient {
     /** Receives the outcomes of commands, except for refused ones. */
     public interface History {
         /** Ignores the outcomes. */
@@ -42,24 +40,20 @@ public final class StormClient implements SimConnection.Peer {
 
     private record Pending(Command command, long called) {}
 
-    private static final long MILLI = 1_000_000L;
     private static final long PATIENCE = 3_000 * MILLI;
     /** How long anything may take once all faults are over. */
     private static final long LONGEST = 12_000 * MILLI;
 
-    private final SimWorld world;
     private final Profile profile;
     private final Function<? super RandomGenerator, Command> commands;
-    private final SimRandom random;
     private final SimRandom content;
     private final SimRandom patience;
-    private final int number;
     private final History history;
-    private final Line line;
     /** Whether it stays until all is answered, if that has to happen. */
     private boolean insists;
 
     private final Deque<Pending> outstanding = new ArrayDeque<>();
+    private int lastConnectionNumber;
     private long since;
     private boolean quiet;
     private long quietSince;
@@ -73,19 +67,13 @@ public final class StormClient implements SimConnection.Peer {
             Function<? super RandomGenerator, Command> commands,
             int number,
             History history) {
+        super(world, hosts, "client " + number, number, world.random("client " + number));
         this.history = history;
-        this.world = world;
         this.profile = profile;
         this.commands = commands;
-        this.number = number;
-        this.random = world.random("client " + number);
+        this.lastConnectionNumber = number * 100_000;
         this.content = world.random("commands of client " + number);
         this.patience = world.random("patience of client " + number);
-        this.line = new Line(world, hosts, this, "client " + number, number * 100_000, random);
-    }
-
-    public void start() {
-        later(random.nextLong(200 * MILLI));
     }
 
     public void finish() {
@@ -101,51 +89,54 @@ public final class StormClient implements SimConnection.Peer {
         return done;
     }
 
-    private void later(long delay) {
-        world.planIn(delay, SimEvent.Kind.CLIENT, number, this::act);
-    }
-
-    private void act() {
+    @Override
+    void act() {
         if (finished) {
             return;
         }
-        SimConnection open = line.connection() == null ? connect() : line.connection();
+        SimConnection open = ensureConnected();
         if (open == null) {
-            later(20 * MILLI + random.nextLong(80 * MILLI));
+            scheduleSoon();
             return;
         }
         if (!outstanding.isEmpty() && world.now() - since > PATIENCE && !goesOnWaiting()) {
-            hangUp();
-            later(5 * MILLI);
+            disconnect();
+            schedule(5 * MILLI);
             return;
         }
         boolean silent = !quiet && world.now() < profile.silentUntil;
         if (!silent && (outstanding.isEmpty() || (!quiet && outstanding.size() < 24))) {
             send(open, quiet ? 1 : 1 + random.nextInt(profile.pipeline));
         }
-        later(quiet ? 300 * MILLI : MILLI + random.exponential(profile.thinkNanos));
+        schedule(quiet ? 300 * MILLI : MILLI + random.exponential(profile.thinkNanos));
     }
 
     /** Whether it insists on an answer, and the node can give one. That must not last long once all faults are over. */
     private boolean goesOnWaiting() {
         boolean must =
-                insists && line.isServed() && outstanding.stream().allMatch(each -> history.endsByItself(each.command));
+                insists && isServerAlive() && outstanding.stream().allMatch(each -> history.endsByItself(each.command));
         if (must && quiet && world.now() - Math.max(since, quietSince) > LONGEST) {
             Pending oldest = outstanding.getFirst();
             world.violated(
                     "answers",
-                    "client " + number + " of n" + line.node() + " has waited " + (world.now() - oldest.called) / MILLI
+                    name + " of n" + node() + " has waited " + (world.now() - oldest.called) / MILLI
                             + " ms for the answer to '" + oldest.command.name() + "'");
         }
         return must;
     }
 
-    private @Nullable SimConnection connect() {
-        SimConnection opened = line.connect();
-        if (opened != null) {
-            insists = patience.nextBoolean();
-        }
-        return opened;
+    @Override
+    int newConnectionNumber() {
+        return ++lastConnectionNumber;
+    }
+
+    @Override
+    void onConnected() {
+        insists = patience.nextBoolean();
+    }
+
+    public boolean hangUp() {
+        return disconnect();
     }
 
     private void send(SimConnection open, int count) {
@@ -154,24 +145,15 @@ public final class StormClient implements SimConnection.Peer {
             Command command = commands.apply(content);
             batch.add(command);
             outstanding.add(new Pending(command, world.now()));
-            line.tell("sends to n" + line.node(), command, "");
+            trace("sends to n" + node(), command, "");
         }
         since = world.now();
         open.send(batch, done);
     }
 
-    public boolean hangUp() {
-        SimConnection open = line.connection();
-        if (open != null) {
-            open.leave();
-            disconnected();
-        }
-        return open != null;
-    }
-
     @Override
     public void replied(SimConnection from, List<SimReply> replies) {
-        if (from != line.connection()) {
+        if (from != connection()) {
             return;
         }
         since = world.now();
@@ -180,11 +162,11 @@ public final class StormClient implements SimConnection.Peer {
         for (SimReply reply : replies) {
             Pending asked = outstanding.poll();
             if (asked == null) {
-                world.violated("answers", "client " + number + " gets a reply too many: " + reply);
+                world.violated("answers", name + " gets a reply too many: " + reply);
                 return;
             }
             String text = reply.text() == null ? "" : reply.text();
-            line.tell("learns of", asked.command, world.isTraced() ? " '" + text + "'" : "");
+            trace("learns of", asked.command, world.isTraced() ? " '" + text + "'" : "");
             if (reply.isError() && text.matches("(TRY|CLUSTERDOWN|BUSY|LOADING) .*")) {
                 refused = true;
                 leader = text.startsWith("TRY ") ? text.substring(4) : leader;
@@ -198,23 +180,16 @@ public final class StormClient implements SimConnection.Peer {
             }
         }
         if (refused && outstanding.isEmpty()) {
-            hangUp();
+            disconnect();
             if (!leader.isEmpty()) {
-                line.follow(leader);
+                follow(leader);
             }
         }
     }
 
-    @Override
-    public void closed(SimConnection from) {
-        if (from == line.connection()) {
-            disconnected();
-        }
-    }
-
     /** Unanswered commands may have taken effect; later answers are ignored. */
-    private void disconnected() {
-        line.ended();
+    @Override
+    void onDisconnected() {
         outstanding.forEach(lost -> history.unanswered(lost.command, lost.called));
         outstanding.clear();
     }
