@@ -7,9 +7,10 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * State machine safety: every machine applies the same commands at the same positions, once and in order (Raft §5.4.3).
- * The first machine to apply a position defines the expected result. Each machine has a hash over everything that it
- * has applied, which is part of snapshots, so a missing or additional command is always noticed.
+ * Checks state machine safety: every state machine applies the same commands at the same positions, once and in order
+ * (Raft §5.4.3). The first state machine to apply a position defines the expected result. Each state machine keeps a
+ * hash of all commands that it has applied, and the hash is part of snapshots, so a missing or additional command is
+ * always detected.
  */
 public final class AppliedHistory {
     private final Report report;
@@ -19,35 +20,29 @@ public final class AppliedHistory {
     private long[] state = new long[1024];
     private int size;
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     * @param committed the committed log
-     */
     public AppliedHistory(Report report, CommittedLog committed) {
         this.report = report;
         this.committed = committed;
     }
 
     /**
-     * Encodes a position in the history as one number.
+     * Encodes a command's position in the log as one number.
      *
      * @param index the entry's index
      * @param ordinal the command's position in the entry
-     * @return a number that increases with both
+     * @return a number that increases with the index and with the ordinal
      */
     public static long position(long index, int ordinal) {
         return (index << 16) + ordinal;
     }
 
     /**
-     * A machine has applied a command.
+     * Records and checks that a state machine has applied a command.
      *
-     * @param applied how many commands it had applied before, including those in its snapshot
+     * @param applied the number of commands that the state machine had applied before, including those in its snapshot
      * @param at the command's position
-     * @param command the command's id, unique among all
-     * @param after hash over all that the machine has applied
+     * @param command the command's unique id
+     * @param after the hash of all commands that the state machine has applied
      */
     public void applied(int applied, long at, long command, long after) {
         if (at >> 16 > committed.last()) {
@@ -78,10 +73,10 @@ public final class AppliedHistory {
     }
 
     /**
-     * A machine is restored from a snapshot.
+     * Checks a state machine that was restored from a snapshot.
      *
-     * @param applied how many commands it covers
-     * @param after hash over them
+     * @param applied the number of commands that the snapshot covers
+     * @param after the hash of those commands
      */
     public void restored(int applied, long after) {
         if (applied > size || (applied > 0 && state[applied - 1] != after)) {
@@ -90,7 +85,7 @@ public final class AppliedHistory {
     }
 
     /**
-     * Forgets the effects of all entries after one, because no node has them any more.
+     * Forgets the effects of all entries after an index, because every node has lost those entries.
      *
      * @param through the last entry to keep
      */
@@ -102,16 +97,16 @@ public final class AppliedHistory {
     }
 
     /**
-     * Returns where a command took effect.
+     * Returns the log position at which a command took effect.
      *
-     * @param command its id
-     * @return its position; 0 if it had no effect
+     * @param command the command's id
+     * @return the position; 0 if the command had no effect
      */
     public long positionOf(long command) {
         return positions.getOrDefault(command, 0L);
     }
 
-    /** @return how many commands took effect */
+    /** Returns the number of commands that took effect. */
     public int size() {
         return size;
     }

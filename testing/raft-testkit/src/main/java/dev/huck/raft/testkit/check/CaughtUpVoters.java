@@ -12,24 +12,20 @@ import java.util.Iterator;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Nodes only become voters once they have caught up (dissertation §4.2.1); otherwise the commit index would have to
- * wait for them.
+ * Checks that a node becomes a voter only once its log has caught up (dissertation §4.2.1); otherwise commits would
+ * have to wait for the new voter.
  */
 public final class CaughtUpVoters {
     private final Report report;
     private final CommittedLog committed;
     private final LongUnaryOperator lastHeld;
     private final long patienceNanos;
-    /** Times, and the commit index at each; the oldest one that still matters comes first. */
+    /** Pairs of a time and the commit index at that time, oldest first. */
     private final ArrayDeque<long[]> past = new ArrayDeque<>();
 
     /**
-     * A check.
-     *
-     * @param report told of violations
-     * @param committed the committed log
-     * @param lastHeld returns the last entry that a store has
-     * @param patienceNanos how recent an entry must be for a promoted member to lack it
+     * @param lastHeld returns the index of the last entry in the log of the node with a given store id
+     * @param patienceNanos a promoted member may lack only the entries that were committed within this time
      */
     public CaughtUpVoters(Report report, CommittedLog committed, LongUnaryOperator lastHeld, long patienceNanos) {
         this.report = report;
@@ -39,15 +35,14 @@ public final class CaughtUpVoters {
     }
 
     /**
-     * A node took a step.
+     * Checks a node after a step of its consensus core.
      *
      * @param now nanoseconds of any clock that is the same for all nodes
-     * @param core the node's core
-     * @param before the configuration that was in force on it before the step
+     * @param before the node's active configuration before the step
      */
     public void observe(long now, CoreView core, Configuration before) {
         while (!past.isEmpty() && past.getLast()[1] > committed.last()) {
-            past.removeLast(); // It was lost when the whole rack lost power, which is allowed below HIGH.
+            past.removeLast(); // A committed entry was lost when all nodes lost power, which is allowed below durability HIGH.
         }
         if (past.isEmpty() || past.getLast()[1] < committed.last()) {
             past.addLast(new long[] {now, committed.last()});

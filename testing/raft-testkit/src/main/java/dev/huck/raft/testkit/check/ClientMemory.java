@@ -7,24 +7,26 @@ import dev.huck.raft.core.cluster.SessionBounds;
 import dev.huck.raft.core.contract.ConnectionView;
 
 /**
- * A node's memory outside its core stays within its limits: waiting commands and replies, of all connections and of
- * each; commands being forwarded; messages that wait for the loop or for a write; sessions (dissertation §6.3).
+ * Checks that a node's memory use outside its consensus core stays within its limits. This covers pending commands and
+ * replies (per connection and in total), forwarded commands, messages queued for the Raft thread or behind a disk
+ * write, and client sessions (dissertation §6.3).
  */
 public final class ClientMemory {
     private static final String BOUNDS = "memory stays within its bounds";
-    // The limits as documented, not as configured in the engine, where a mistake would confirm itself.
+    // These limits are copied from the documentation. If they were read from the engine, a wrong limit there would go
+    // unnoticed.
 
-    /** Messages that wait for their term to be durable. */
+    /** Maximum number of messages held back until their term is durable. */
     private static final int HELD_BACK = 256;
-    /** Bytes of messages whose sender's incarnation is being recorded. */
+    /** Maximum bytes of messages buffered while their sender's incarnation is written to disk. */
     private static final long EARLY = 1 << 20;
-    /** Bytes of small messages that wait for the loop. */
+    /** Maximum bytes of control messages queued for the Raft thread. */
     private static final long CONTROL = 16 << 20;
-    /** The most that one connection may hold before it is no longer read, whatever the budget. */
+    /** Maximum bytes that one connection may hold before the node stops reading from it, whatever the budget. */
     private static final long LARGEST_SHARE = 16L << 20;
-    /** This much of each connection is not counted. */
+    /** This many bytes of each connection do not count against the budget. */
     private static final long FREE = 4 << 10;
-    /** The cost of an empty session, and the overhead of each kept reply. */
+    /** The bytes counted for an empty session and, in the next constant, the overhead of each cached reply. */
     private static final long SESSION = 128;
 
     private static final long REPLY = 32;
@@ -35,12 +37,7 @@ public final class ClientMemory {
     private final SessionBounds sessions;
 
     /**
-     * Creates the check.
-     *
-     * @param report receives violations
-     * @param budget bytes for commands and recorded replies
-     * @param limits the nodes' limits
-     * @param sessions the limits of client sessions
+     * @param budget the bytes allowed for commands and buffered replies
      */
     public ClientMemory(Report report, long budget, Limits limits, SessionBounds sessions) {
         this.report = report;
@@ -49,11 +46,7 @@ public final class ClientMemory {
         this.sessions = sessions;
     }
 
-    /**
-     * Checks a node.
-     *
-     * @param node its memory use
-     */
+    /** Checks a node's memory counters against their limits. */
     public void observe(NodeView node) {
         long commands = node.commandBytes();
         if (commands < 0 || commands > budget + budget / 8) {
@@ -93,11 +86,7 @@ public final class ClientMemory {
         }
     }
 
-    /**
-     * Compares a node's counters with its actual memory use.
-     *
-     * @param node the node
-     */
+    /** Compares a node's counters with its actual memory use. */
     public void compare(NodeView node) {
         if (node.sessionBytes() != node.sessionBytesAnew()) {
             violated("a node counts " + node.sessionBytes() + " bytes of sessions, and there are "
@@ -105,12 +94,7 @@ public final class ClientMemory {
         }
     }
 
-    /**
-     * Checks all open connections of a node: their own counters, and that the node's counter includes them.
-     *
-     * @param node the node
-     * @param connections its clients' connections
-     */
+    /** Checks the byte counter of each open connection of a node, and that the node's total includes those bytes. */
     public void observe(NodeView node, Iterable<? extends ConnectionView> connections) {
         long all = 0;
         for (ConnectionView connection : connections) {
@@ -127,10 +111,8 @@ public final class ClientMemory {
     }
 
     /**
-     * Checks a connection that the node still reads: its commands, and the replies recorded since, use less than its
-     * share.
-     *
-     * @param connection the connection
+     * Checks that a connection from which the node still reads holds less than twice its share of the budget in
+     * commands and buffered replies.
      */
     public void isRead(ConnectionView connection) {
         long share = Math.min(LARGEST_SHARE, budget / 4);
@@ -140,22 +122,14 @@ public final class ClientMemory {
         }
     }
 
-    /**
-     * Checks a node for which no client is waiting any more.
-     *
-     * @param node its memory use
-     */
+    /** Checks that a node counts no command bytes once all its clients are answered. */
     public void isIdle(NodeView node) {
         if (node.commandBytes() != 0) {
             violated("all is answered, and a node still counts " + node.commandBytes() + " bytes of commands");
         }
     }
 
-    /**
-     * All clients have left, so no command waits any more.
-     *
-     * @param node its memory use
-     */
+    /** Checks that no command is still blocked after all clients have left. */
     public void nobodyWaits(NodeView node) {
         if (node.waiting() != 0) {
             violated("all clients have their answers or are gone, and " + node.waiting() + " commands still wait");

@@ -2,29 +2,29 @@ package dev.huck.raft.testkit.check;
 
 import dev.huck.raft.api.Consistency;
 
-/** A client's command and its outcome. Filled in during the run. */
+/** A simulated client's command and its outcome, which is filled in during the run. */
 public final class ClientOperation {
-    /** The effect on the key's value, which is a number. */
+    /** The operation's effect on the key's value, which is a number. */
     public enum Kind {
-        /** Reads it. */
+        /** Reads the value. */
         GET,
-        /** Sets it to the operation's id. */
+        /** Sets the value to the operation's id. */
         SET,
-        /** Adds one. */
+        /** Increments the value. */
         INCR,
-        /** Sets it to a hash of the old value and the operation's id, like appending to a list. */
+        /** Sets the value to a hash of the old value and the operation's id, like appending to a list. */
         APPEND,
-        /** Always refused by the machine with an error of its own. */
+        /** Is always rejected by the state machine with an application error. */
         DENY,
-        /** Always adds one and then fails with an exception that no machine should throw. */
+        /** Increments the value and then throws an unexpected exception in the state machine. */
         BREAK;
 
         /**
-         * The value afterwards.
+         * Computes the key's value after the operation.
          *
-         * @param value before
-         * @param id the operation's
-         * @return the value, returned to the client too
+         * @param value the value before the operation
+         * @param id the operation's id
+         * @return the new value, which is also the reply to the client
          */
         public long apply(long value, long id) {
             return switch (this) {
@@ -38,51 +38,44 @@ public final class ClientOperation {
 
     /** The outcome, as far as the client knows it. */
     public enum Outcome {
-        /** No answer yet. */
+        /** The client has no reply yet. */
         PENDING,
-        /** It took effect. */
+        /** The operation took effect. */
         DONE,
-        /** It was executed on all nodes, and its result is an error. */
+        /** The operation was executed on all nodes, and its result is an error. */
         FAILED,
-        /** It was not executed and never will be. */
+        /** The operation was not executed and never will be. */
         REFUSED,
-        /** It may have been executed, or may still be. */
+        /** The operation may have been executed, or may still be executed later. */
         UNKNOWN
     }
 
-    /** Unique, from 1. */
+    /** The operation's unique id, counted from 1. */
     public final long id;
-    /** The connection on which it was sent. */
+    /** The number of the connection on which the operation was sent. */
     public final int connection;
 
     public final Kind kind;
     public final int key;
-    /** When it was sent, virtual nanoseconds. */
+    /** When the operation was sent, in simulated nanoseconds. */
     public final long invoked;
-    /** Its read consistency; {@code HIGH} for a write. */
+    /** The operation's read consistency; {@code HIGH} for a write. */
     public final Consistency consistency;
-    /** The earliest position that it may show, according to its consistency. */
+    /** The earliest log position that the reply may reflect, according to the operation's consistency. */
     public final long floor;
 
     public Outcome outcome = Outcome.PENDING;
-    /** When the answer came. */
+    /** When the reply arrived, in simulated nanoseconds. */
     public long returned = Long.MAX_VALUE;
-    /** Where in the log it took effect; for a read, the last command that its state includes. */
+    /**
+     * The log position at which a write took effect; for a read, the position of the last command that the reply
+     * reflects.
+     */
     public long position;
-    /** The value afterwards. */
+    /** The key's value after the operation. */
     public long value;
 
-    /**
-     * Creates an operation that is about to be sent.
-     *
-     * @param id unique, from 1
-     * @param connection on which it is sent
-     * @param kind the effect
-     * @param key the key
-     * @param invoked when it is sent
-     * @param consistency how it reads; {@code HIGH} for a write
-     * @param floor the earliest position that it may show
-     */
+    /** Creates an operation that is about to be sent. */
     public ClientOperation(
             long id, int connection, Kind kind, int key, long invoked, Consistency consistency, long floor) {
         this.id = id;
@@ -94,7 +87,6 @@ public final class ClientOperation {
         this.floor = floor;
     }
 
-    /** @return whether it changes something */
     public boolean isWrite() {
         return kind != Kind.GET;
     }

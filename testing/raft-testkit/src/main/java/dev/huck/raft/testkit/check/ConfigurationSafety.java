@@ -13,35 +13,25 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The configuration in force on a node is the newest one in its log, including the part that a snapshot replaces
- * (dissertation §4.1).
+ * Checks that a node's active configuration is the newest one in its log, including the part of the log that a snapshot
+ * replaces (dissertation §4.1).
  */
 public final class ConfigurationSafety {
     private final Report report;
     private final CommittedLog committed;
     private final List<Known> known = new ArrayList<>();
 
-    /** Entries without a configuration. */
+    /** The positions of entries that are not configuration entries. */
     private final Set<LogPosition> others = new HashSet<>();
 
     private record Known(long index, long term, Configuration configuration) {}
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     * @param committed what is committed
-     */
     public ConfigurationSafety(Report report, CommittedLog committed) {
         this.report = report;
         this.committed = committed;
     }
 
-    /**
-     * A node appends an entry.
-     *
-     * @param entry the entry
-     */
+    /** Records that a node has appended an entry. */
     public void appended(LogEntry entry) {
         if (Entries.type(entry.payload()) != Entries.CONFIGURATION) {
             others.add(new LogPosition(entry.index(), entry.term()));
@@ -55,21 +45,17 @@ public final class ConfigurationSafety {
         known.add(new Known(entry.index(), entry.term(), Entries.configuration(entry.index(), entry.payload())));
     }
 
-    /** @return the highest index at which any log ever held a configuration */
+    /** Returns the highest index at which any log ever held a configuration. */
     public long newest() {
         return known.stream().mapToLong(Known::index).max().orElse(0);
     }
 
-    /** The first node lost everything before any other node had received it. */
+    /** Forgets all configurations, because the first node lost its log before any other node had received an entry. */
     public void unfounded() {
         known.clear();
     }
 
-    /**
-     * Checks a node.
-     *
-     * @param core its core
-     */
+    /** Checks that a node's log holds no configuration newer than the active one. */
     public void observe(CoreView core) {
         Configuration inForce = core.configuration();
         for (Known one : known) {
@@ -85,11 +71,7 @@ public final class ConfigurationSafety {
         }
     }
 
-    /**
-     * Checks whether a node's log contains the configuration in force. Cheaper than {@link #observe}.
-     *
-     * @param core its core
-     */
+    /** Checks that a node's log still contains its active configuration. Cheaper than {@link #observe}. */
     public void observeHeld(CoreView core) {
         long index = core.configuration().index();
         boolean gone = index > core.position().index()

@@ -5,30 +5,25 @@ import dev.huck.raft.testkit.check.ClientOperation.Outcome;
 import java.util.List;
 
 /**
- * The commands of a client session take effect once and in the order of their numbers, however often and wherever they
- * are sent (dissertation §6.3). Everything up to the last acknowledged command has taken effect; of the others, at most
- * those that the client still repeats. {@link AppliedHistory} notices if a command takes effect twice, and {@link
- * KnownOutcomes} and {@link ReadValues} if a repeated reply differs from the first.
+ * Checks that the commands of a client session take effect once and in the order of their sequence numbers, however
+ * often and to whichever node they are sent (dissertation §6.3). All commands up to the last acknowledged one must have
+ * taken effect; of the later commands, only those that the client still retries may have. {@link AppliedHistory}
+ * detects a command that takes effect twice, and {@link KnownOutcomes} and {@link ReadValues} detect a reply to a retry
+ * that differs from the first reply.
  */
 public final class ExactlyOnce {
     private final Report report;
     private final AppliedHistory applied;
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     * @param applied knows where writes took effect
-     */
     public ExactlyOnce(Report report, AppliedHistory applied) {
         this.report = report;
         this.applied = applied;
     }
 
     /**
-     * Checks one session, once all machines have applied everything.
+     * Checks one session, once all state machines have applied the whole log.
      *
-     * @param numbered its writes, starting with number 1
+     * @param numbered the session's writes, starting with sequence number 1
      */
     public void check(List<ClientOperation> numbered) {
         ClientOperation missing = null;

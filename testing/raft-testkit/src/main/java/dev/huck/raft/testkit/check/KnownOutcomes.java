@@ -5,29 +5,19 @@ import dev.huck.raft.testkit.check.ClientOperation.Outcome;
 import java.util.List;
 
 /**
- * Clients are told the truth: an acknowledged write is in the log at the given position, and a refused one never is
- * (Raft §8; dissertation §6.3).
+ * Checks that clients are told the true outcome of writes: an acknowledged write is in the log at the reported
+ * position, and a refused write is not in the log (Raft §8; dissertation §6.3).
  */
 public final class KnownOutcomes {
     private final Report report;
     private final AppliedHistory applied;
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     * @param applied where writes took effect
-     */
     public KnownOutcomes(Report report, AppliedHistory applied) {
         this.report = report;
         this.applied = applied;
     }
 
-    /**
-     * Checks a whole history, once all machines have applied everything.
-     *
-     * @param operations all operations
-     */
+    /** Checks a whole history, once all state machines have applied the whole log. */
     public void check(List<ClientOperation> operations) {
         for (ClientOperation operation : operations) {
             if (!operation.isWrite()) {

@@ -5,19 +5,14 @@ import dev.huck.raft.core.check.CoreView;
 import dev.huck.raft.core.check.Report;
 
 /**
- * While a node has a lease, no node leads a later term: the lease ends before the voters that granted it help to elect
- * another leader (dissertation §6.4.1). The leaders themselves are checked, so no client has to read at the critical
- * moment. Only valid while clocks stay within the bound.
+ * Checks that while a node has a leader lease, no node leads a later term: the lease must end before the voters that
+ * granted it help to elect another leader (dissertation §6.4.1). The check inspects the leaders directly, so no client
+ * has to read at the critical moment. It is only valid while clock drift stays within the configured bound.
  */
 public final class LeaseSafety {
     private final Report report;
     private long newest;
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     */
     public LeaseSafety(Report report) {
         this.report = report;
     }
@@ -25,7 +20,6 @@ public final class LeaseSafety {
     /**
      * Checks a node after each of its events, and after each election.
      *
-     * @param core the node's core
      * @param now monotonic nanoseconds of the node's own clock
      */
     public void observe(CoreView core, long now) {

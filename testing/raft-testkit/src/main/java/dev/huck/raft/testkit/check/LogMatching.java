@@ -9,39 +9,33 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * If two logs have an entry with the same index and term, the entries are equal, and so are the entries before them
- * (Raft §5.3). By induction, the logs are equal up to there.
+ * Checks the log matching property: if two logs have an entry with the same index and term, the entries are equal, and
+ * so are the terms of the preceding entries (Raft §5.3). By induction, the logs are equal up to that index.
  */
 public final class LogMatching {
     private final Report report;
     private final CRC32C checksum = new CRC32C();
-    /** By index: all entries with different terms that were ever written there, usually one. */
+    /** For each index, one entry per term that was ever written at that index; usually there is only one. */
     private final List<@Nullable Known> byIndex = new ArrayList<>();
 
     private record Known(long term, long previousTerm, long content, @Nullable Known next) {}
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     */
     public LogMatching(Report report) {
         this.report = report;
     }
 
     /**
-     * The first node of a cluster has lost everything before any other node had received it, and will create the
-     * cluster again.
+     * Forgets all entries, because the first node lost its log before any other node had received an entry, and will
+     * bootstrap the cluster again.
      */
     public void unfounded() {
         byIndex.clear();
     }
 
     /**
-     * A node appends an entry.
+     * Checks an entry that a node appends.
      *
-     * @param previous the last entry before
-     * @param entry the entry
+     * @param previous the position of the preceding entry in that node's log
      */
     public void appended(LogPosition previous, LogEntry entry) {
         checksum.reset();

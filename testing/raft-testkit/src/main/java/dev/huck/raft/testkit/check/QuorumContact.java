@@ -8,28 +8,26 @@ import dev.huck.raft.core.cluster.Configuration;
 import java.util.Arrays;
 
 /**
- * A leader that does not hear from a quorum steps down. Otherwise a leader that is only heard by others would prevent
- * them forever from electing one that can commit (dissertation §6.2). One per process.
+ * Checks that a leader steps down when it does not hear from a quorum. Otherwise a leader that can send but not receive
+ * would forever prevent the election of a leader that can commit (dissertation §6.2). There is one instance per
+ * process.
  */
 public final class QuorumContact {
     private final Report report;
     private final long mostNanos;
-    /** The nodes heard from, and when. Arrays, because every message is recorded. */
+    /** The nodes heard from, and when. These are arrays for speed, because every message is recorded. */
     private long[] stores = new long[8];
 
     private long[] heard = new long[8];
     private int known;
     private Configuration configuration = Configuration.EMPTY;
     private long term;
-    /** Since when it has led this term with these voters and without a pause. */
+    /** Since when the node has led this term with the same voters and without a process pause. */
     private long since;
-    /** Until then a quorum counts as heard, even if nothing more arrives. */
+    /** Until this time the leader counts as in contact with a quorum, even if no further message arrives. */
     private long enoughUntil;
 
     /**
-     * A check.
-     *
-     * @param report told of violations
      * @param mostNanos how long a leader may continue without a quorum
      */
     public QuorumContact(Report report, long mostNanos) {
@@ -38,10 +36,10 @@ public final class QuorumContact {
     }
 
     /**
-     * A message has arrived.
+     * Records that a message has arrived.
      *
-     * @param store the sender
-     * @param at when it was sent or when it arrived, depending on the check: nanoseconds of any clock
+     * @param store the sender's store id
+     * @param at when the message was sent or when it arrived, depending on the check, in nanoseconds of any clock
      */
     public void heard(long store, long at) {
         int place = place(store);
@@ -70,7 +68,7 @@ public final class QuorumContact {
     }
 
     /**
-     * The process was paused, so the time starts again.
+     * Restarts the timer, because the process was paused.
      *
      * @param now nanoseconds of the same clock
      */
@@ -79,9 +77,8 @@ public final class QuorumContact {
     }
 
     /**
-     * Checks the node.
+     * Checks that the node, if it leads, has heard from a quorum recently.
      *
-     * @param core the node's core
      * @param now nanoseconds of the same clock
      */
     // called after every event; a core replaces its configuration object when it changes

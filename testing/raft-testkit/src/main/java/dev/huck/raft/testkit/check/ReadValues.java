@@ -9,19 +9,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Every reply equals the result of replaying the log up to its position. So reads return a committed state, at every
- * consistency (Raft §8; dissertation §6.4).
+ * Checks that every reply equals the result of replaying the log up to the reply's position. So reads return a
+ * committed state, at every consistency level (Raft §8; dissertation §6.4).
  */
 public final class ReadValues {
     private final Report report;
     private final AppliedHistory applied;
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     * @param applied where writes took effect
-     */
     public ReadValues(Report report, AppliedHistory applied) {
         this.report = report;
         this.applied = applied;
@@ -29,11 +23,7 @@ public final class ReadValues {
 
     private record At(long position, ClientOperation operation) {}
 
-    /**
-     * Checks a whole history.
-     *
-     * @param operations all operations
-     */
+    /** Checks the replies of all operations of a run. */
     public void check(List<ClientOperation> operations) {
         List<At> ordered = new ArrayList<>();
         for (ClientOperation operation : operations) {
@@ -42,7 +32,7 @@ public final class ReadValues {
                 ordered.add(new At(position, operation));
             }
         }
-        // A read comes after the write whose state it shows.
+        // At the same position, a read is ordered after the write whose result it returns.
         ordered.sort(Comparator.comparingLong(At::position).thenComparing(at -> !at.operation.isWrite()));
         Map<Integer, Long> values = new HashMap<>();
         for (At at : ordered) {

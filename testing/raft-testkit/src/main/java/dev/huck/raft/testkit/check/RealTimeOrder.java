@@ -6,40 +6,34 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * An operation that starts after another one was answered takes effect after it. A read that may be stale is as recent
- * as its bound requires. The machine's replies contain their position in the log, so no search is needed, and a stale
- * read is noticed even if its value happens to be right. This is linearizability (Raft §8; dissertation §6.3, for reads
- * §6.4).
+ * Checks linearizability: an operation that starts after another operation was answered takes effect after that
+ * operation (Raft §8; dissertation §6.3, for reads §6.4). A read that may be stale must be as recent as its staleness
+ * bound requires. The state machine's replies contain their log position, so no search is needed, and a stale read is
+ * detected even if its value happens to be right.
  */
 public final class RealTimeOrder {
     private final Report report;
-    /** When this became the highest position that any client had seen. */
+    /** Maps a time to the highest log position that any client had seen by then. */
     private final TreeMap<Long, Long> history = new TreeMap<>();
 
     private long shown;
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     */
     public RealTimeOrder(Report report) {
         this.report = report;
     }
 
-    /** @return the highest position that any client has seen */
+    /** Returns the highest log position that any client has seen. */
     public long shown() {
         return shown;
     }
 
     /**
-     * Returns the earliest position that an operation may show if it starts now.
+     * Returns the earliest log position that an operation may reflect if it starts now.
      *
-     * @param consistency how it reads; {@code HIGH} for a write
-     * @param since for a read at {@code LOW} with a bound: it must include everything that clients had seen by then;
-     *     below 0 for none
-     * @param minIndex it must include the log up to here
-     * @return the position
+     * @param consistency the read consistency; {@code HIGH} for a write
+     * @param since a read at {@code LOW} must reflect everything that clients had seen by this time; negative for no
+     *     bound
+     * @param minIndex a read at {@code LOW} must reflect the log up to this index
      */
     public long floor(Consistency consistency, long since, long minIndex) {
         if (consistency != Consistency.LOW) {
@@ -50,12 +44,12 @@ public final class RealTimeOrder {
     }
 
     /**
-     * A client has received an answer.
+     * Checks the reply that a client has received.
      *
-     * @param operation the operation; its floor is from {@link #floor}
+     * @param operation the operation, whose minimum position was computed by {@link #floor}
      */
     public void answered(ClientOperation operation) {
-        // Every write has its own position; several reads may show the same state.
+        // Every write has its own position; several reads may return the same state.
         long least = operation.isWrite() ? operation.floor + 1 : operation.floor;
         if (operation.position < least) {
             report.violated(

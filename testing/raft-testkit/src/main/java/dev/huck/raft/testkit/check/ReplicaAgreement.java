@@ -7,9 +7,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Every replica of a machine returns the same result for the same command at the same position, and has the same state
- * after it (Raft §5.4.3). The first replica defines what is expected; which of two differing replicas is wrong has to
- * be decided by a person.
+ * Checks that every replica of a state machine returns the same result for the same command at the same position, and
+ * has the same state afterwards (Raft §5.4.3). The first replica defines the expected result; the check cannot tell
+ * which of two differing replicas is wrong.
  */
 public final class ReplicaAgreement {
     private static final int SHOWN = 120;
@@ -23,27 +23,20 @@ public final class ReplicaAgreement {
 
     private record State(String who, byte[] bytes) {}
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     */
     public ReplicaAgreement(Report report) {
         this.report = report;
     }
 
-    /** @return the last position at which any replica applied a command, as {@link AppliedHistory#position} gives it */
+    /** Returns the last position at which any replica applied a command, encoded by {@link AppliedHistory#position}. */
     public long last() {
         return last;
     }
 
     /**
-     * A replica has applied a command.
+     * Compares the result of a command on one replica with the first result at that position.
      *
      * @param who the replica's name
-     * @param position its position, as {@link AppliedHistory#position} gives it
-     * @param command the command
-     * @param result its result
+     * @param position the command's position, encoded by {@link AppliedHistory#position}
      */
     public void applied(String who, long position, String command, String result) {
         last = Math.max(last, position);
@@ -58,11 +51,8 @@ public final class ReplicaAgreement {
     }
 
     /**
-     * The machine has thrown an unexpected exception, and the client gets an internal error. This happens on all nodes,
-     * so it is not a difference.
-     *
-     * @param command the command
-     * @param thrown the exception
+     * Reports that the state machine has thrown an unexpected exception, so that the client gets an internal error. All
+     * replicas throw alike, so comparing them would not reveal the exception.
      */
     public void failed(String command, Throwable thrown) {
         StackTraceElement[] trace = thrown.getStackTrace();
@@ -73,11 +63,12 @@ public final class ReplicaAgreement {
     }
 
     /**
-     * A replica has written its state.
+     * Compares a replica's serialized state with the first state recorded at that position.
      *
      * @param who the replica's name
-     * @param position the last command that it includes; negative if others of its entry may follow
-     * @param bytes the state
+     * @param position the position of the last command in the state; negated if more commands of the same entry may
+     *     follow
+     * @param bytes the serialized state
      */
     public void state(String who, long position, byte[] bytes) {
         State first = states.putIfAbsent(position, new State(who, bytes));
@@ -93,7 +84,10 @@ public final class ReplicaAgreement {
         }
     }
 
-    /** Spreads the positions: a hash table would treat small indexes with small ordinals as nearly equal. */
+    /**
+     * Scrambles a position for use as a hash key, because positions with small indexes and small ordinals would
+     * collide.
+     */
     private static long spread(long position) {
         return position * 0x9e3779b97f4a7c15L;
     }

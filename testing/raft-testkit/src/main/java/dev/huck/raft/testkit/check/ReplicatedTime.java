@@ -6,38 +6,30 @@ import dev.huck.raft.core.check.CoreView;
 import dev.huck.raft.core.check.Report;
 
 /**
- * Replicated time advances like real time, whatever the wall clocks show, because data expires by it. A leader's stamp
- * is at least the previous one plus the time since the leader received that. So a change of leaders costs at most the
- * time that the last entry needed to get there. One per process.
+ * Checks that replicated time advances like real time, whatever the wall clocks show, because data expires by
+ * replicated time. A leader's timestamp must be at least the previous timestamp plus the time since the leader received
+ * that one. So a change of leaders loses at most the time that the last entry needed to reach the new leader. There is
+ * one instance per process.
  */
 public final class ReplicatedTime {
     private static final String PACE = "replicated time gets on";
 
     private final Report report;
     private LogPosition last = LogPosition.START;
-    /** The latest stamp, advanced to the current time. */
+    /** The latest timestamp that was ahead of the expected replicated time. */
     private long stamp;
 
-    /** The core's time when the check first saw the stamp; the core may have received it earlier. */
+    /** The core's clock when the check first saw the timestamp; the core may have received the timestamp earlier. */
     private long seenAt;
 
-    /** The core's time at the previous check; newer information can't be older than that. */
+    /** The core's clock at the previous check; an entry that is new since then was not stamped earlier. */
     private long before;
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     */
     public ReplicatedTime(Report report) {
         this.report = report;
     }
 
-    /**
-     * Checks the node after each of its events.
-     *
-     * @param core the node's core
-     */
+    /** Checks the node after each of its events. */
     public void observe(CoreView core) {
         long since = before;
         before = core.now();

@@ -7,27 +7,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The commands of one connection take effect in the order in which they were sent. Each sees all earlier accepted ones
- * and none of the later ones, even if their outcome is unknown. Holds at every consistency. This is more than the paper
- * requires, whose clients send one command at a time (Raft §8; dissertation §6.3).
+ * Checks that the commands of one connection take effect in the order in which they were sent, at every consistency
+ * level. Each command sees all earlier accepted commands of its connection and none of the later ones, even if their
+ * outcome is unknown. The paper requires less, because its clients send one command at a time (Raft §8; dissertation
+ * §6.3).
  */
 public final class SessionOrder {
     private final Report report;
     private final AppliedHistory applied;
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     * @param applied where writes took effect
-     */
     public SessionOrder(Report report, AppliedHistory applied) {
         this.report = report;
         this.applied = applied;
     }
 
     /**
-     * Checks a whole history.
+     * Checks the order of all operations of a run.
      *
      * @param operations all operations; those of one connection in the order in which they were sent
      */
@@ -43,7 +38,7 @@ public final class SessionOrder {
             ClientOperation before = latest.get(operation.connection);
             long least = before == null ? 0 : operation.isWrite() ? before.position + 1 : before.position;
             if (operation.isWrite()) {
-                // Includes operations whose outcome the client does not know.
+                // The map includes writes whose outcome the client does not know.
                 Long earlier = written.put(operation.connection, position);
                 least = earlier == null ? least : Math.max(least, earlier + 1);
             }

@@ -4,21 +4,18 @@ import dev.huck.raft.core.check.Report;
 import java.util.ArrayDeque;
 
 /**
- * Limits what a power failure can destroy at {@code medium}: no entry stays unsynced for longer than a second and one
- * sync, unless the disk or the process hangs. This is a promise of this project, see its page on consistency. One per
- * log.
+ * Checks the bound on what a power failure can destroy at durability {@code medium}: no entry stays unsynced for longer
+ * than a second plus one sync, unless the disk or the process hangs. This is one of Huck's documented guarantees. There
+ * is one instance per log.
  */
 public final class SyncWindow {
     private final Report report;
     private final String where;
     private final long mostNanos;
-    /** For ends of the log that are not synced: where they are, and when they were first seen. */
+    /** For each unsynced end of the log, the time when it was first seen and its index. */
     private final ArrayDeque<long[]> ends = new ArrayDeque<>();
 
     /**
-     * A check.
-     *
-     * @param report told of violations
      * @param where the log's name
      * @param mostNanos how long an entry may stay unsynced
      */
@@ -29,7 +26,7 @@ public final class SyncWindow {
     }
 
     /**
-     * Looks at the log.
+     * Checks that no entry of the log has been unsynced for too long.
      *
      * @param now nanoseconds of any clock
      * @param last index of the last entry

@@ -93,7 +93,7 @@ public final class HuckSim implements Callable<Integer> {
     @Option(
             names = "--ledger",
             paramLabel = "FILE",
-            description = "record progress in this file. Starts with the first seed from --from on that it does"
+            description = "record progress in this file. Starts with the first seed from --from on that the file does"
                     + " not contain, so the same command continues where it stopped")
     private @Nullable Path ledger;
 
@@ -231,7 +231,7 @@ public final class HuckSim implements Callable<Integer> {
         });
     }
 
-    /** Records the outcomes of some seeds and returns a summary of the ledger. */
+    /** Records the outcomes of some seeds and returns a summary of the seed ledger. */
     private interface Notes {
         String add(Outcomes outcomes, long first, int count, double seconds) throws IOException;
     }

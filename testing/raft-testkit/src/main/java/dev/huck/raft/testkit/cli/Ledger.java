@@ -16,15 +16,15 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * A file that records which seeds were run, with which code and outcome: one line per block of seeds, synced before the
- * next block starts. So a long run can be interrupted at any time and continued. Only one process at a time can have it
- * open.
+ * A file that records which seeds were run, with which code and outcome. It has one line per block of seeds, synced
+ * before the next block starts, so a long run can be interrupted at any time and continued. Only one process at a time
+ * can have the file open.
  */
 final class Ledger implements AutoCloseable {
-    /** Seeds per line. */
+    /** The number of seeds per line of the ledger. */
     static final int BLOCK = 500;
 
-    /** Maximum number of seeds chosen at once. */
+    /** Maximum number of fresh seeds chosen at once. */
     static final int STRETCH = 1_000_000;
 
     private static final Pattern LINE = Pattern.compile(
@@ -49,20 +49,19 @@ final class Ledger implements AutoCloseable {
     /**
      * Opens or creates a ledger.
      *
-     * @param file its path
      * @param spec the options of the runs; the seed does not matter
-     * @throws IOException if that fails, another process has it open, or it is not a ledger
+     * @throws IOException if the file cannot be opened, is open in another process, or is not a ledger
      */
     static Ledger open(Path file, RunSpec spec) throws IOException {
         return open(file, LedgerFile.open(file), spec);
     }
 
-    /** Like {@link #open(Path, RunSpec)}, but waits while another process has it open. */
+    /** Like {@link #open(Path, RunSpec)}, but waits while another process has the ledger open. */
     static Ledger await(Path file, RunSpec spec) throws IOException {
         return open(file, LedgerFile.await(file), spec);
     }
 
-    /** The user's ledger, shared by all checkouts on this machine. Creates its directory. */
+    /** Returns the path of the user's ledger, which all checkouts on this computer share. Creates its directory. */
     static Path ofUser() throws IOException {
         String state = System.getenv("XDG_STATE_HOME");
         Path folder = state == null || state.isEmpty()
@@ -91,8 +90,8 @@ final class Ledger implements AutoCloseable {
     }
 
     /**
-     * Chooses {@link #STRETCH} consecutive seeds and returns the first. None of them was run here, and almost certainly
-     * none anywhere else, because there are 10^12 such ranges.
+     * Chooses {@link #STRETCH} consecutive seeds and returns the first. None of these seeds is in this ledger, and
+     * almost certainly none was run anywhere else, because there are 10^12 such ranges.
      *
      * @param random must be seeded differently for every user
      */
@@ -105,7 +104,7 @@ final class Ledger implements AutoCloseable {
         }
     }
 
-    /** The first seed at or after the given one that was not run yet. */
+    /** Returns the first seed at or after the given one that was not run yet. */
     long next(long from) {
         long next = from;
         boolean moved = true;
@@ -121,7 +120,7 @@ final class Ledger implements AutoCloseable {
         return next;
     }
 
-    /** Records a completed block. It is durable when this returns. */
+    /** Records a completed block of seeds. The record is durable when this method returns. */
     void add(Outcomes outcomes, long from, int count, double seconds) throws IOException {
         Outcomes block = outcomes.part(from, count);
         List<String> failed = block.failed();

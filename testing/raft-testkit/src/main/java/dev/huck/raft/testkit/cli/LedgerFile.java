@@ -12,8 +12,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * A progress file. Each line is synced before the next step begins, so long work can be interrupted at any time and
- * continued. Only one process at a time can have it open. Not thread-safe.
+ * An append-only text file that records the progress of long work. Each line is synced before the next step begins, so
+ * the work can be interrupted at any time and continued. Only one process at a time can have the file open. Not
+ * thread-safe.
  */
 public final class LedgerFile implements AutoCloseable {
     private final FileChannel channel;
@@ -27,22 +28,19 @@ public final class LedgerFile implements AutoCloseable {
     }
 
     /**
-     * Opens or creates a ledger. An incomplete last line is dropped.
+     * Opens or creates a progress file. An incomplete last line is dropped.
      *
-     * @param file its path
-     * @return the ledger
-     * @throws IOException if that fails, or another process has it open
+     * @throws IOException if the file cannot be opened, or is open in another process
      */
     public static LedgerFile open(Path file) throws IOException {
         return open(file, false);
     }
 
     /**
-     * Like {@link #open(Path)}, but waits while another process has it open. For ledgers that several processes share.
+     * Like {@link #open(Path)}, but waits while another process has the file open. For files that several processes
+     * share.
      *
-     * @param file its path
-     * @return the ledger
-     * @throws IOException if that fails, or this process has it open
+     * @throws IOException if the file cannot be opened, or is already open in this process
      */
     static LedgerFile await(Path file) throws IOException {
         return open(file, true);
@@ -68,16 +66,15 @@ public final class LedgerFile implements AutoCloseable {
         return new LedgerFile(channel, lock, whole.lines().toList());
     }
 
-    /** @return the lines that it had when it was opened */
+    /** Returns the lines that the file had when it was opened. */
     public List<String> lines() {
         return lines;
     }
 
     /**
-     * Appends a line. It is durable when this returns.
+     * Appends a line, which is durable when this method returns.
      *
-     * @param line without a line break
-     * @throws IOException if that fails
+     * @param line the text, without a line break
      */
     public void add(String line) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap((line + "\n").getBytes(StandardCharsets.UTF_8));

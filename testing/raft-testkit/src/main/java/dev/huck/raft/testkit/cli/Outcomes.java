@@ -12,7 +12,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** The outcomes of consecutive seeds, in the order of seeds. */
+/** The results of the simulation runs of consecutive seeds, in the order of seeds. */
 final class Outcomes {
     private final long from;
     private final AtomicReferenceArray<Outcome> bySeed;
@@ -34,7 +34,7 @@ final class Outcomes {
         bySeed.set((int) (seed - from), outcome);
     }
 
-    /** The outcomes of some of the seeds. */
+    /** Returns the results of a subrange of the seeds. */
     Outcomes part(long first, int count) {
         Outcomes part = new Outcomes(first, count);
         for (long seed = first; seed < first + count; seed++) {
@@ -43,7 +43,7 @@ final class Outcomes {
         return part;
     }
 
-    /** The seeds that violated a guarantee. */
+    /** Returns the seeds whose runs violated a guarantee. */
     List<String> failed() {
         return LongStream.range(from, from + count())
                 .filter(seed -> get(seed).violation() != null)

@@ -18,15 +18,13 @@ final class Seeds {
     private final AtomicInteger done = new AtomicInteger();
     private final AtomicInteger violations = new AtomicInteger();
 
-    /** Receives the progress. */
+    /** Is notified after each seed of how many seeds have run and how many have failed. */
     interface Progress {
         void at(int done, int violations);
     }
 
     /**
-     * Creates a runner.
-     *
-     * @param isOver whether to start no more seeds
+     * @param isOver returns true once no more seeds are to be started
      */
     Seeds(LongFunction<RunSpec> specs, int threads, BooleanSupplier isOver, Progress progress) {
         this.specs = specs;
@@ -38,7 +36,7 @@ final class Seeds {
     /**
      * Runs seeds and waits until all that were started have finished.
      *
-     * @return how many of the seeds were run, from the first on
+     * @return how many consecutive seeds were run, starting with the first
      */
     int run(Outcomes outcomes, long from, int count) {
         AtomicInteger next = new AtomicInteger();
@@ -69,7 +67,7 @@ final class Seeds {
         return Math.min(next.get(), count);
     }
 
-    /** Reports a failure of the simulator itself as a violation too, with its seed. */
+    /** Runs one seed. An exception in the simulator itself is reported as a violation of that seed. */
     private static Outcome run(RunSpec spec) {
         try {
             return new Simulation(spec, null).run();

@@ -10,21 +10,24 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Ports for nodes that are to be stopped and started again at the same address. */
+/** Finds free ports for nodes that are to be stopped and restarted at the same address. */
 public final class Ports {
     private static final int FIRST = 15_000;
     private static final int LAST = 32_000;
 
     private static final int MOST_RESERVED = 200;
-    /** The latest ports, held for UDP: that does not keep a node from listening, but tells other processes to choose another. */
+    /**
+     * UDP sockets that reserve the most recently chosen ports. They do not keep a node from listening on TCP, but make
+     * other processes choose another port.
+     */
     private static final Deque<DatagramSocket> RESERVED = new ArrayDeque<>();
 
     private Ports() {}
 
     /**
-     * A port on which the kernel lets us listen at this moment, below the range from which it takes the ports of outgoing
-     * connections: from that range, a client could take the port of a node that is down for a while. Tests that run at the
-     * same time, in this process or others, get different ports.
+     * Returns a port that is free at this moment and below the kernel's ephemeral range. In the ephemeral range, an
+     * outgoing connection could take the port of a node that is down for a while. Tests that run at the same time, in
+     * this process or others, get different ports.
      *
      * @return the port
      */
@@ -41,7 +44,7 @@ public final class Ports {
                 }
                 return port;
             } catch (IOException e) {
-                // Taken: try another.
+                // The port is in use: try another.
             }
         }
         throw new UncheckedIOException(new IOException("no free port from " + FIRST + " to " + LAST));

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * A cluster of real nodes in the test's own process, on free ports of this machine:
+ * A cluster of real nodes in the test's own process, on free local ports:
  *
  * <pre>{@code
  * @RegisterExtension
@@ -70,10 +70,10 @@ public final class TestCluster
     }
 
     /**
-     * Describes a cluster. It is started before the test, or with {@link #start}.
+     * Describes a cluster, which is started before the test or by {@link #start}.
      *
-     * @param nodes their number
-     * @param machine creates an empty machine
+     * @param nodes the number of nodes
+     * @param machine creates an empty state machine
      * @return the cluster
      */
     public static TestCluster of(int nodes, Supplier<? extends Machine> machine) {
@@ -83,8 +83,8 @@ public final class TestCluster
     /**
      * Changes the nodes' options, other than address, directory and join.
      *
-     * @param more called for each node
-     * @return this
+     * @param more is called with the options builder of each node
+     * @return this cluster
      */
     public TestCluster options(Consumer<Options.Builder> more) {
         change = more;
@@ -92,9 +92,9 @@ public final class TestCluster
     }
 
     /**
-     * Starts the cluster, and waits until all nodes vote.
+     * Starts the cluster, and waits until all nodes are voters.
      *
-     * @return this
+     * @return this cluster
      */
     public TestCluster start() {
         try {
@@ -104,7 +104,7 @@ public final class TestCluster
         }
         Supplier<Machine> machines = withFirstUnderWay();
         for (int number = 0; number < size; number++) {
-            // Long enough that a busy build machine causes no election.
+            // The timeouts are long enough that a busy build server causes no election.
             Options.Builder each = Options.builder()
                     .heartbeat(Duration.ofMillis(50))
                     .electionTimeoutMin(Duration.ofMillis(800))
@@ -116,10 +116,10 @@ public final class TestCluster
             }
             Node node = Node.open(each.build(), machines);
             nodes.add(node);
-            // For restarts: others know it at this address.
+            // The options are kept for restarts, because the other nodes know this node by its address.
             options.add(each.address(node.address()).build());
             if (number == 0 && size > 1 && options.get(0).expect() == 0) {
-                // A node that asks to join before that is refused, and pauses before it asks again.
+                // A node that asks to join before there is a leader is refused, and pauses before it asks again.
                 await("the first node to lead", () -> leads(0));
             }
         }
@@ -131,7 +131,10 @@ public final class TestCluster
         return this;
     }
 
-    /** In a new JVM, loading the machine's classes may take as long as loading the transport's. So both run at once. */
+    /**
+     * Creates the first state machine in the background. In a new JVM, loading its classes may take as long as loading
+     * the transport's classes, so both are loaded in parallel.
+     */
     private Supplier<Machine> withFirstUnderWay() {
         FutureTask<Machine> first = new FutureTask<>(machine::get);
         Thread creator = new Thread(first, "huck-test-machine");
@@ -142,7 +145,7 @@ public final class TestCluster
             try {
                 return isTaken.getAndSet(true) ? machine.get() : first.get();
             } catch (ExecutionException e) {
-                return machine.get(); // It fails again, in the thread that reports it.
+                return machine.get(); // The supplier throws again, this time in the thread that reports the failure.
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new AssertionError("interrupted while waiting for a machine", e);
@@ -151,9 +154,9 @@ public final class TestCluster
     }
 
     /**
-     * A node's data directory, with its log and snapshots.
+     * Returns a node's data directory, which holds its log and snapshots.
      *
-     * @param number from 0
+     * @param number the node's number, from 0
      * @return the directory
      */
     public Path directory(int number) {
@@ -165,9 +168,9 @@ public final class TestCluster
     }
 
     /**
-     * A node.
+     * Returns one of the cluster's nodes.
      *
-     * @param number from 0
+     * @param number the node's number, from 0
      * @return the node; stopped if it was killed
      */
     public Node node(int number) {
@@ -175,9 +178,9 @@ public final class TestCluster
     }
 
     /**
-     * Waits until a node leads.
+     * Waits until the cluster has a leader.
      *
-     * @return its number, from 0
+     * @return the leader's number, from 0
      */
     public int leader() {
         int[] found = {-1};
@@ -199,10 +202,10 @@ public final class TestCluster
     }
 
     /**
-     * Sends a command to the leader, and again to the next one if it was refused because of an election.
+     * Sends a command to the leader, and retries at the next leader if the command was refused because of an election.
      *
      * @param name the command's name
-     * @param arguments {@code byte[]} is sent as it is, anything else as text
+     * @param arguments a {@code byte[]} is sent unchanged, any other object as text
      * @return the reply; {@code UNKNOWN} if the leader failed while it executed the command
      */
     public Result send(String name, Object... arguments) {
@@ -224,7 +227,7 @@ public final class TestCluster
     /**
      * Stops the leader at once, without a transfer of leadership, as if its process had died.
      *
-     * @return its number, for {@link #restart}
+     * @return the killed node's number, for {@link #restart}
      */
     public int killLeader() {
         int leader = leader();
@@ -235,7 +238,7 @@ public final class TestCluster
     /**
      * Stops a node at once, as if its process had died.
      *
-     * @param number from 0
+     * @param number the node's number, from 0
      */
     public void kill(int number) {
         Node node = nodes.get(number);
@@ -248,7 +251,7 @@ public final class TestCluster
     /**
      * Starts a stopped node again, with its data and its address.
      *
-     * @param number from 0
+     * @param number the node's number, from 0
      */
     public void restart(int number) {
         nodes.get(number).close();
@@ -306,7 +309,7 @@ public final class TestCluster
             return;
         }
         folder = null;
-        // Together, as the last ones could not hand over leadership.
+        // The nodes are closed in parallel, because the last ones could not transfer leadership and would wait in vain.
         nodes.parallelStream().forEach(Node::close);
         nodes.clear();
         options.clear();

@@ -22,10 +22,11 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * A core with a disk. Nothing happens by itself: a write waits until {@link #write}, a piece of a snapshot until {@link
- * #store}. Only steps whose order does not matter are done at once: applying entries, and reading from the disk.
+ * Drives one consensus core step by step, with an in-memory disk. Nothing happens automatically: a disk write is
+ * pending until {@link #write} is called, and a snapshot chunk until {@link #store} is called. Only steps whose order
+ * does not matter are done at once: applying entries, and reading from the disk.
  *
- * <p>All tests that drive cores by hand use this class.
+ * <p>The model checker, the transcripts and the test kit's other tests of bare cores use this class.
  */
 public final class CoreHost {
     private final long id;
@@ -44,12 +45,12 @@ public final class CoreHost {
     /**
      * Starts a core from the contents of a disk.
      *
-     * @param id its store id
-     * @param durable the disk
+     * @param id the node's store id
+     * @param durable the contents of the disk
      * @param limits the core's limits
-     * @param random for election timeouts
+     * @param random the source of election timeouts
      * @param now monotonic nanoseconds
-     * @param observer receives every effect, in order, before it is carried out
+     * @param observer receives every effect, in order, before the effect is executed
      */
     public CoreHost(
             long id, Durable durable, Limits limits, RandomGenerator random, long now, Consumer<Effect> observer) {
@@ -72,119 +73,111 @@ public final class CoreHost {
         drain();
     }
 
-    /** @return the store id */
     public long id() {
         return id;
     }
 
-    /** @return this node's clock */
+    /** Returns this node's clock, in monotonic nanoseconds. */
     public long now() {
         return now;
     }
 
-    /** @return the core */
     public Raft raft() {
         return raft;
     }
 
-    /** @return what would survive a power failure */
+    /** Returns the state that would survive a power failure. */
     public Durable durable() {
         return durable;
     }
 
-    /** @return pending writes, in order */
+    /** Returns the pending disk writes, in order. */
     public List<Effect.Persist> unwritten() {
         return List.copyOf(unwritten);
     }
 
-    /** @return messages that wait for a write */
+    /** Returns the messages that are held back until a disk write completes. */
     public List<Effect.SendAfter> held() {
         return List.copyOf(held);
     }
 
-    /** @return pending pieces of snapshots */
+    /** Returns the snapshot chunks that are not stored yet. */
     public List<Effect.StoreChunk> unstored() {
         return List.copyOf(unstored);
     }
 
-    /** @return messages sent since the last call */
+    /** Returns the messages sent since the last call. */
     public List<Message> sent() {
         List<Message> taken = List.copyOf(sent);
         sent.clear();
         return taken;
     }
 
-    /**
-     * Advances this node's clock.
-     *
-     * @param nanos by how much
-     */
+    /** Advances this node's clock. */
     public void advance(long nanos) {
         now += nanos;
     }
 
-    /** Time has passed. */
+    /** Lets the core check its timers. */
     public void tick() {
         step(new Event.Tick());
     }
 
-    /**
-     * A message arrives.
-     *
-     * @param message the message
-     */
+    /** Delivers a message to the core. */
     public void receive(Message message) {
         step(new Event.Received(message));
     }
 
     /**
-     * A client proposes a command.
+     * Proposes a client's command.
      *
-     * @param batch a number for the answer
-     * @param name the command
+     * @param batch the number by which the core's answer refers to this proposal
+     * @param name the command's name
      */
     public void propose(long batch, String name) {
         step(new Event.Propose(batch, List.of(Command.of(name)), 0, 0));
     }
 
     /**
-     * A client reads.
+     * Requests a read index for a client.
      *
-     * @param batch a number for the answer
+     * @param batch the number by which the core's answer refers to this read
      */
     public void read(long batch) {
         step(new Event.Read(batch));
     }
 
     /**
-     * An operator changes the membership.
+     * Requests a membership change.
      *
-     * @param request a number for the answer
-     * @param change the change
+     * @param request the number by which the core's answer refers to this request
      */
     public void change(long request, Change change) {
         step(new Event.ChangeMembers(request, change));
     }
 
-    /** An operator requests a transfer of leadership. */
+    /** Requests a leadership transfer. */
     public void transfer() {
         step(new Event.Transfer());
     }
 
-    /** Carries out the oldest write, syncs it and reports it. Messages that waited for it are sent. */
+    /**
+     * Executes and syncs the oldest pending write, and reports it to the core. Messages that waited for the write are
+     * sent.
+     */
     public void write() {
         Effect.Persist write = unwritten.removeFirst();
         durable = durable.after(write);
         while (!held.isEmpty() && held.getFirst().sequence() <= write.sequence()) {
             sent.add(held.removeFirst().message());
         }
-        // Reports it as persisted and synced, like the shell's log writer.
+        // The write is reported as both synced and persisted, as the real log writer does.
         raft.step(now, new Event.Synced(write.sequence()));
         step(new Event.Persisted(write.sequence()));
         endRecovery();
     }
 
-    /** Part of the stream of writes, after the pending ones. */
+    /** Clears the recovery mark once all pending writes are done, because the mark is ordered after them. */
     private void endRecovery() {
         if (endsRecovery && unwritten.isEmpty()) {
             endsRecovery = false;
@@ -193,7 +186,7 @@ public final class CoreHost {
         }
     }
 
-    /** Takes a snapshot of the machine and publishes it. */
+    /** Takes a snapshot of the state machine and publishes it. */
     public void snapshot() {
         long applied = raft.appliedIndex();
         LogPosition position = new LogPosition(applied, raft.termAt(applied));
@@ -201,7 +194,7 @@ public final class CoreHost {
         step(new Event.SnapshotSaved(position));
     }
 
-    /** Stores the oldest pending piece of a snapshot; the last piece publishes it. */
+    /** Stores the oldest pending snapshot chunk; the last chunk publishes the snapshot. */
     public void store() {
         Effect.StoreChunk chunk = unstored.removeFirst();
         if (chunk.offset() != incoming.length) {
@@ -254,7 +247,7 @@ public final class CoreHost {
         }
     }
 
-    /** The entries after all pending writes. */
+    /** Returns the entries from an index on, as they will be after all pending writes. */
     private List<LogEntry> stored(long from) {
         Durable then = durable;
         for (Effect.Persist write : unwritten) {
@@ -263,7 +256,7 @@ public final class CoreHost {
         return then.log().stream().filter(entry -> entry.index() >= from).toList();
     }
 
-    /** A snapshot only contains its configuration, as a core needs nothing else. */
+    /** Reads a snapshot chunk. Here a snapshot contains only its configuration, because a core needs nothing else. */
     private Event chunk(Effect.ReadChunk read) {
         if (durable.snapshot().index() == 0) {
             return new Event.ChunkRead(read.peer(), read.stream(), read.position(), 0, 0, new byte[0]);

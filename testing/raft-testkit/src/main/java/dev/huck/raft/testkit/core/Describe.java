@@ -15,13 +15,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.LongFunction;
 
-/** Describes messages, effects and states for people, in one line each. Positions are written {@code index/term}. */
+/**
+ * Formats messages, effects and states of a consensus core as readable text, one line each. Positions are written
+ * {@code index/term}.
+ */
 public final class Describe {
     private final LongFunction<String> names;
 
     /**
-     * Creates the object.
-     *
      * @param names returns the name of a store id
      */
     public Describe(LongFunction<String> names) {
@@ -36,12 +37,7 @@ public final class Describe {
         return position.index() + "/" + position.term();
     }
 
-    /**
-     * Describes a message.
-     *
-     * @param message the message
-     * @return sender, receiver and content
-     */
+    /** Formats a message as sender, receiver and content. */
     public String message(Message message) {
         String head = name(message.from()) + ">" + name(message.to()) + " ";
         if (message instanceof Message.PreVote ask) {
@@ -93,17 +89,12 @@ public final class Describe {
         return head + message;
     }
 
-    /** A stream number without the term that it contains, which is usually shown already; shown if it differs. */
+    /** Formats a replication stream's number as {@code term.counter}, followed by the heartbeat round. */
     private static String stream(long stream, long round) {
         return " stream=" + (stream >> 24) + "." + (stream & 0xFF_FFFF) + " round=" + round;
     }
 
-    /**
-     * Describes entries.
-     *
-     * @param entries any
-     * @return their positions and contents
-     */
+    /** Formats the positions and contents of entries. */
     public String entries(List<LogEntry> entries) {
         List<String> all = new ArrayList<>();
         for (LogEntry entry : entries) {
@@ -125,12 +116,7 @@ public final class Describe {
         };
     }
 
-    /**
-     * Describes a configuration.
-     *
-     * @param configuration any
-     * @return its members; their status is shown unless they are plain voters
-     */
+    /** Formats the members of a configuration, with the status of each member that is not a plain voter. */
     public String configuration(Configuration configuration) {
         List<String> all = new ArrayList<>();
         for (Member member : configuration.members()) {
@@ -140,12 +126,7 @@ public final class Describe {
         return "{" + String.join(",", all) + "}";
     }
 
-    /**
-     * Describes a write.
-     *
-     * @param write any
-     * @return its parts, in the order in which they are carried out
-     */
+    /** Formats the parts of a disk write, in the order in which they are executed. */
     public String write(Effect.Persist write) {
         List<String> parts = new ArrayList<>();
         HardState hard = write.hardState();
@@ -168,12 +149,6 @@ public final class Describe {
         return String.join(" ", parts);
     }
 
-    /**
-     * Describes an effect.
-     *
-     * @param effect any
-     * @return the description
-     */
     public String effect(Effect effect) {
         if (effect instanceof Effect.Send send) {
             return "send " + message(send.message());
@@ -220,13 +195,7 @@ public final class Describe {
         return effect.toString();
     }
 
-    /**
-     * Describes a core.
-     *
-     * @param raft any
-     * @param durable its disk
-     * @return role, term, log and pointers
-     */
+    /** Formats a core's role, term, log, commit index and durable state. */
     public String state(Raft raft, Durable durable) {
         return raft.role().name().toLowerCase(Locale.ROOT) + " term=" + raft.term() + " vote=" + name(raft.vote())
                 + " leader=" + name(raft.leader()) + " log=" + log(raft) + " commit=" + raft.commitIndex()
@@ -235,7 +204,7 @@ public final class Describe {
                 + at(durable.last());
     }
 
-    /** The log as ranges of terms: {@code (base] 3-5/2} means entries 3 to 5 of term 2. */
+    /** Formats the log as its base and ranges of terms: {@code 3-5/2} means entries 3 to 5 of term 2. */
     private static String log(Raft raft) {
         StringBuilder text = new StringBuilder();
         long base = raft.base().index();

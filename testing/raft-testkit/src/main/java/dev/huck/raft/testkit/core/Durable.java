@@ -16,10 +16,10 @@ import java.util.List;
  *
  * @param hardState term and vote
  * @param base the position before the log's first entry
- * @param log its entries
- * @param snapshot what the newest snapshot covers
- * @param configuration the newest snapshot's
- * @param loss why the node may have forgotten what it acknowledged
+ * @param log the log's entries
+ * @param snapshot the last position that the newest snapshot covers
+ * @param configuration the configuration in the newest snapshot
+ * @param loss why the node may have lost entries that it acknowledged
  */
 public record Durable(
         HardState hardState,
@@ -30,17 +30,16 @@ public record Durable(
         Loss loss) {
 
     /**
-     * Creates the disk of a node with an empty log that knows its cluster.
+     * Creates the disk of a node with an empty log.
      *
-     * @param configuration the cluster's; {@link Configuration#EMPTY} for a node that does not know any
-     * @return its disk
+     * @param configuration the cluster's configuration; {@link Configuration#EMPTY} for a node that knows no cluster
      */
     public static Durable empty(Configuration configuration) {
         return new Durable(
                 new HardState(0, 0), LogPosition.START, List.of(), LogPosition.START, configuration, Loss.NONE);
     }
 
-    /** @return the log's last entry */
+    /** Returns the position of the log's last entry. */
     public LogPosition last() {
         return log.isEmpty()
                 ? base
@@ -48,12 +47,7 @@ public record Durable(
                         log.get(log.size() - 1).index(), log.get(log.size() - 1).term());
     }
 
-    /**
-     * Returns the term of an entry.
-     *
-     * @param index any
-     * @return the term; 0 if unknown
-     */
+    /** Returns the term of the entry at an index, or 0 if the log does not hold that index. */
     public long termAt(long index) {
         if (index == base.index()) {
             return base.term();
@@ -62,12 +56,7 @@ public record Durable(
         return at >= 0 && at < log.size() ? log.get((int) at).term() : 0;
     }
 
-    /**
-     * Carries out a write.
-     *
-     * @param write the write
-     * @return the disk after it
-     */
+    /** Returns the contents of the disk after a write. */
     public Durable after(Effect.Persist write) {
         HardState hard = write.hardState() == null ? hardState : write.hardState();
         LogPosition newBase = base;
@@ -92,27 +81,25 @@ public record Durable(
     }
 
     /**
-     * Publishes a snapshot.
+     * Returns the contents of the disk after a snapshot is published.
      *
-     * @param position what it covers
-     * @param covered its configuration
-     * @return the disk after it
+     * @param position the last position that the snapshot covers
+     * @param covered the configuration in the snapshot
      */
     public Durable withSnapshot(LogPosition position, Configuration covered) {
         return new Durable(hardState, base, log, position, covered, loss);
     }
 
     /**
-     * Sets whether the node is recovering.
+     * Returns the contents of the disk with the recovery mark set or cleared.
      *
-     * @param cause why it may have forgotten what it acknowledged
-     * @return the disk after it
+     * @param cause why the node may have lost entries that it acknowledged
      */
     public Durable withLoss(Loss cause) {
         return new Durable(hardState, base, log, snapshot, configuration, cause);
     }
 
-    /** @return the state after a restart: an interrupted installation of a snapshot has its log reset */
+    /** Returns the state after a restart. If the installation of a snapshot was interrupted, the log is reset. */
     public Durable booted() {
         return switch (InitialState.decide(base, last(), termAt(snapshot.index()), snapshot)) {
             case USE -> this;
@@ -122,10 +109,9 @@ public record Durable(
     }
 
     /**
-     * Returns the configuration at an entry.
+     * Returns the newest configuration at or before an index.
      *
-     * @param index at or after the snapshot's
-     * @return the newest one at or before it
+     * @param index an index at or after the snapshot's index
      */
     public Configuration configurationAt(long index) {
         Configuration newest = configuration;

@@ -1,2 +1,5 @@
-/** Consensus cores driven by hand, without the shell: every write, message and tick is the caller's choice. */
+/**
+ * Drives consensus cores step by step, without threads or I/O: the caller chooses when every write, message and tick
+ * happens.
+ */
 package dev.huck.raft.testkit.core;

@@ -9,10 +9,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a history is linearizable, with the search of Wing and Gong and Lowe's memory of earlier attempts.
- * Calls and returns are in a list ordered by time. An operation that was called before the first return may come next.
- * It is removed from the list, and put back when the search backtracks. A set of operations that was already tried in
- * the same state is not tried again.
+ * Decides whether a history is linearizable, with the search of Wing and Gong and Lowe's memoization. Calls and returns
+ * are kept in a list ordered by time. Any operation that was called before the first return in the list may be
+ * linearized next. That operation is removed from the list, and reinserted when the search backtracks. A set of
+ * operations that was already tried in the same state is not tried again.
  *
  * <p>Check histories of independent objects separately: the search may take time exponential in the number of
  * concurrent operations.
@@ -26,13 +26,13 @@ public final class Linearizability {
         LINEARIZABLE,
         /** The history is not linearizable. */
         NOT_LINEARIZABLE,
-        /** The search was given up. */
+        /** The search reached its step limit without a result. */
         UNDECIDED
     }
 
     /**
-     * Whether a history is linearizable in a given order, which the system under test may know. If so, no search is
-     * needed.
+     * Returns whether a given order of the operations proves a history linearizable. If the system under test knows
+     * that order, no search is needed.
      *
      * @param order all operations that took effect
      * @param model the sequential behaviour
@@ -56,7 +56,7 @@ public final class Linearizability {
     }
 
     /**
-     * Checks a history.
+     * Searches for a linearization of a history.
      *
      * @param history the operations, in any order
      * @param model the sequential behaviour
@@ -70,7 +70,7 @@ public final class Linearizability {
         return new Search<>(history, model).run(maxSteps);
     }
 
-    /** A call or a return, in a list by time. */
+    /** A call or a return, in a linked list ordered by time. */
     private static final class Node<I, O> {
         final int number;
         final Operation<I, O> operation;
@@ -122,7 +122,7 @@ public final class Linearizability {
                     toReturn++;
                 }
             }
-            // Calls come before returns at the same time, so such operations overlap.
+            // A call sorts before a return with the same time, so the two operations count as overlapping.
             nodes.sort(Comparator.<Node<I, O>>comparingLong(Node::time).thenComparing(node -> !node.isCall));
             for (int i = 0; i < nodes.size(); i++) {
                 Node<I, O> node = nodes.get(i);
@@ -150,7 +150,8 @@ public final class Linearizability {
                         at = at.next;
                     }
                 } else {
-                    // A return whose call was not chosen, or the end: no other operation can come next.
+                    // The search has reached a return whose call is not linearized yet, or the end of the list, so it
+                    // must backtrack.
                     if (stack.isEmpty()) {
                         return Verdict.NOT_LINEARIZABLE;
                     }

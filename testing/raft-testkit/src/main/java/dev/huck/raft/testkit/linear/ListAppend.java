@@ -13,10 +13,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks histories of appends to lists and reads of whole lists, after an idea of Elle (Kingsbury and Alvaro 2020).
- * Every element is appended once, so a read shows the order of the appends before it. So the required order is known
- * without a search, and a history is strictly serializable if these requirements and those of real time contain no
- * cycle. Takes time linear in the length of all reads, so it can check histories that are much too long to search.
+ * Checks histories of appends to lists and reads of whole lists, following an idea of Elle (Kingsbury and Alvaro 2020).
+ * Every element is appended once, so a read reveals the order of the appends before it. The required order is therefore
+ * known without a search, and a history is strictly serializable if these dependencies and those of real time form no
+ * cycle. The check takes time linear in the length of all reads, so it can handle histories that are much too long to
+ * search.
  *
  * <p>Detects elements that are lost, duplicated, invented or in different orders for different readers, and reads that
  * are outdated or go back in time.
@@ -27,21 +28,21 @@ public final class ListAppend {
     /**
      * An operation on one list.
      *
-     * @param called when it was called
-     * @param returned when it was answered; {@link Long#MAX_VALUE} if it was not, in which case it may have taken
-     *     effect or not
-     * @param list the list
-     * @param appended the appended element, unique among all; null for a read
+     * @param called when the operation was called
+     * @param returned when the operation was answered; {@link Long#MAX_VALUE} if it was never answered and may or may
+     *     not have taken effect
+     * @param list the list's name
+     * @param appended the appended element, unique in the history; null for a read
      * @param seen the result of a read; null for an append, and for a read without an answer
      */
     public record Step(
             long called, long returned, String list, @Nullable String appended, @Nullable List<String> seen) {}
 
     /**
-     * Checks a history.
+     * Checks a history of appends and reads for anomalies.
      *
      * @param history all operations that may have taken effect, in any order
-     * @param inRealTime whether all operations that are called after its answer must see an operation
+     * @param inRealTime whether an operation must be visible to all operations that are called after its reply
      * @return a description of the error; null if there is none
      */
     public static @Nullable String check(List<Step> history, boolean inRealTime) {
@@ -93,12 +94,15 @@ public final class ListAppend {
         return null;
     }
 
-    /** An append comes after the previous one; a read comes after the last append that it saw and before the next. */
+    /**
+     * Adds the dependencies of one list: an append comes after the previous append, and a read comes after the last
+     * append that it saw and before the next append.
+     */
     private static void addDemands(List<Step> steps, List<String> order, Map<String, Step> appends, Graph graph) {
         for (int i = 1; i < order.size(); i++) {
             graph.add(appends.get(order.get(i - 1)), appends.get(order.get(i)));
         }
-        // Appends that no read has seen come after all that were seen.
+        // Appends that no read has seen come after all appends that were seen.
         List<Step> unseen = new ArrayList<>();
         Set<String> known = new HashSet<>(order);
         for (Step step : steps) {
@@ -126,7 +130,7 @@ public final class ListAppend {
         }
     }
 
-    /** The required order. */
+    /** The graph of which operations must come before which others. */
     private static final class Graph {
         private final List<Step> steps;
         private final IdentityHashMap<Step, Integer> numbers = new IdentityHashMap<>();
@@ -150,7 +154,10 @@ public final class ListAppend {
             return Objects.requireNonNull(numbers.get(step));
         }
 
-        /** Uses a chain of moments, one for each answer, instead of an edge between every pair. */
+        /**
+         * Adds the real-time order. It uses a chain of extra vertices, one for each reply, instead of an edge between
+         * every pair of operations.
+         */
         void addRealTime() {
             List<Integer> answered = new ArrayList<>();
             for (int i = 0; i < steps.size(); i++) {
@@ -183,7 +190,10 @@ public final class ListAppend {
             }
         }
 
-        /** Removes operations that don't depend on others, until only cycles and what depends on them are left. */
+        /**
+         * Describes a cycle, or returns null if there is none. Removes operations without predecessors until only
+         * cycles and their successors are left.
+         */
         @Nullable
         String circle() {
             int[] before = new int[after.size()];

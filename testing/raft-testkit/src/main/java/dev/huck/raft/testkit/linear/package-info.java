@@ -1,2 +1,5 @@
-/** A checker of histories: was every operation as if it took effect at one moment between its call and its return? */
+/**
+ * Linearizability checkers: they decide whether every operation of a history appears to take effect at one moment
+ * between its call and its return.
+ */
 package dev.huck.raft.testkit.linear;

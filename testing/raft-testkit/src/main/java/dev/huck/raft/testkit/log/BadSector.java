@@ -4,7 +4,10 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 
-/** A file with an unreadable sector, for tests of stores: reads end before it, or fail. */
+/**
+ * A file with an unreadable sector, for tests of log stores: a read stops before the sector, or fails if it starts in
+ * the sector.
+ */
 public final class BadSector extends RandomAccessFile {
     /** The sector's length in bytes. */
     public static final int BYTES = 4096;
@@ -16,7 +19,7 @@ public final class BadSector extends RandomAccessFile {
      *
      * @param file an intact file
      * @param sector offset of the bad sector; a multiple of {@link #BYTES}
-     * @throws IOException if it can't be opened
+     * @throws IOException if the file can't be opened
      */
     public BadSector(Path file, long sector) throws IOException {
         super(file.toFile(), "r");

@@ -30,7 +30,7 @@ final class ConcurrentReads {
     private final AtomicBoolean done = new AtomicBoolean();
     private final AtomicInteger reads = new AtomicInteger();
 
-    // Links of the entries in the log, by index; used only by the writer.
+    // The random link value of each entry in the log, by index; used only by the writer.
     private final List<Long> links = new ArrayList<>(List.of(0L));
 
     ConcurrentReads(LogStore store, long seed) {

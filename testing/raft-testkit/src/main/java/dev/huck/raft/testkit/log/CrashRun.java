@@ -15,17 +15,17 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes a store at random and simulates a crash after every disk operation, including those during recovery. What
- * each crash leaves is opened and checked. Now and then the run continues from there.
+ * Changes a log store at random and simulates a crash after every disk operation, including those during recovery. The
+ * files that each crash leaves are opened and checked. Occasionally the run continues from those files.
  */
 final class CrashRun {
     private static final int CHANGES_PER_LIFE = 12;
     private static final int POWER_CUTS_PER_STEP = 2;
 
-    /** The run continues from one in this many crashes. */
+    /** On average, the run continues from the files of one in this many crashes. */
     private static final int CRASHES_PER_LIFE = 60;
 
-    /** One in this many recovered logs is also written to. */
+    /** One in this many recovered logs is also tested with an append. */
     private static final int GOING_ON = 3;
 
     private final LogStoreProvider provider;
@@ -36,10 +36,8 @@ final class CrashRun {
     private int crashes;
 
     /**
-     * Creates a run.
-     *
      * @param folder an empty folder
-     * @param seed determines the run
+     * @param seed the seed of all random choices in the run
      */
     CrashRun(LogStoreProvider provider, WatchedStores watched, Path folder, Durability durability, long seed) {
         this.provider = provider;
@@ -49,7 +47,7 @@ final class CrashRun {
         this.random = new Random(seed);
     }
 
-    /** Runs until there were this many crashes. */
+    /** Runs until the given number of crashes has been simulated. */
     void run(int most) throws IOException {
         Life life = new Life(folder.resolve("life"), new DiskState(), new LogHistory(new LogContents()));
         while (crashes < most) {
@@ -57,7 +55,7 @@ final class CrashRun {
         }
     }
 
-    /** The store's life from opening to a crash. */
+    /** The lifetime of one store instance, from opening to a crash. */
     private final class Life implements WatchedDisk.Listener {
         private final Path directory;
         private final WatchedDisk disk;
@@ -80,13 +78,13 @@ final class CrashRun {
                     doing = change.toString();
                     history.begin(change);
                     change.in(store);
-                    disk.afterChange(); // changes that it did not report
+                    disk.afterChange(); // picks up changes that the store did not report
                     rethrow();
                     history.end();
                 }
                 doing = "close";
             } catch (IOException e) {
-                rethrow(); // it is the cause
+                rethrow(); // a recorded problem is the real cause
                 throw e;
             }
             rethrow();
@@ -97,7 +95,10 @@ final class CrashRun {
             return next;
         }
 
-        /** Problems are not thrown within an operation, because the store might catch them. */
+        /**
+         * Throws the recorded problem. Problems are not thrown within a disk operation, because the store might catch
+         * them.
+         */
         private void rethrow() {
             if (problem != null) {
                 throw new AssertionError(problem.getMessage(), problem);
@@ -145,7 +146,7 @@ final class CrashRun {
         }
     }
 
-    /** Checks what is left and, now and then, whether the log can be written to. */
+    /** Checks the log that a crash has left and, occasionally, that entries can be appended to it. */
     private LogContents open(Path directory, List<LogContents> allowed) throws IOException {
         LogContents found;
         LogContents expected;

@@ -49,7 +49,7 @@ enum Damage {
             return Arrays.copyOf(file, (int) record.offset() + random.nextInt(record.length()));
         }
     },
-    /** A misdirected write: another record is in its place. */
+    /** A misdirected write: another record has overwritten this record. */
     MISDIRECTED {
         @Override
         byte[] happenTo(byte[] file, StoredRecord record, List<StoredRecord> all, Random random) throws IOException {

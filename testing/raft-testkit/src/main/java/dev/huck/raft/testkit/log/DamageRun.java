@@ -17,9 +17,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/** Damages each record of a closed store, in a copy, and checks that the damage is reported or harmless. */
+/** Damages each record of a closed log store, in a copy, and checks that the damage is either reported or harmless. */
 final class DamageRun {
-    /** Only a store that hangs takes this long; a sound one may need many seconds to report a thousand lost entries. */
+    /**
+     * Only a store that hangs takes this long; a correct store may need many seconds to report a thousand lost entries.
+     */
     private static final Duration LONG = Duration.ofMinutes(4);
 
     private static final int TRIES = 2;
@@ -33,12 +35,11 @@ final class DamageRun {
     private int reported;
 
     /**
-     * Creates a run.
-     *
      * @param original the directory of a closed store
      * @param damaged the directory for copies, which does not exist yet
      * @param contents the store's contents, all of it synced
-     * @param isBrief whether to do each damage once, and to read only the ends of a run of entries that is reported as damaged
+     * @param isBrief whether to apply each kind of damage only once, and to read only the ends of a range of entries
+     *     that is reported as damaged
      */
     DamageRun(
             LogStoreProvider provider, Path original, Path damaged, LogContents contents, long seed, boolean isBrief) {
@@ -101,7 +102,7 @@ final class DamageRun {
         }
     }
 
-    /** Returns 0 if the entry is whole; else the last of the damaged entries that begin with it. */
+    /** Returns 0 if the entry is intact; otherwise the last index of the damaged range that begins with the entry. */
     private long read(LogStore store, LogEntry entry) throws IOException {
         try {
             long read = store.read(entry.index(), found -> {
@@ -121,7 +122,7 @@ final class DamageRun {
         assertTrue(String.valueOf(e.getMessage()).contains(damaged.toString()), () -> "the file is named: " + e);
     }
 
-    /** The log is complete, so it must work like any other. */
+    /** Checks that a log that survived the damage intact can be appended to and reopened. */
     private void goOn() throws IOException {
         LogContents expected = new LogContents(contents);
         long next = expected.last().index() + 1;

@@ -14,7 +14,10 @@ import java.util.TreeSet;
 
 /** The expected contents of a log with damaged entries. */
 final class DamagedContents {
-    /** A store may search a long damaged range for each read, so reads start near its ends, and at a sample between them. */
+    /**
+     * A store may scan a long damaged range for each read, so reads start only near the ends of a range and at a sample
+     * of indexes between them.
+     */
     private static final int NEAR = 4;
 
     private static final int SAMPLE = 50;
@@ -54,7 +57,10 @@ final class DamagedContents {
         damaged.headSet(contents.base().index(), true).clear();
     }
 
-    /** Checks that both ends are unchanged, all intact entries can be read, and all damage is reported. */
+    /**
+     * Checks that the log's base and last position are unchanged, all intact entries can be read, and all damage is
+     * reported.
+     */
     void assertFoundIn(LogStore store) throws IOException {
         assertEquals(contents.base(), store.base(), "base");
         assertEquals(contents.last(), store.last(), "last");
@@ -75,7 +81,7 @@ final class DamagedContents {
         }
     }
 
-    /** Reads up to the next damage; returns the index after it. */
+    /** Reads up to the next damaged range, and returns the index after that range. */
     private long readOn(LogStore store, long from, List<LogEntry> whole) throws IOException {
         Long expected = damaged.ceiling(from);
         try {

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Tests a store with a single failing disk operation. As real operating systems do, the disk then drops the data that
- * it could not write, still returns it to readers, and reports success for later syncs.
+ * Tests a log store with a single failing disk operation. As real operating systems do, the disk then drops the data
+ * that it could not write, still returns that data to readers, and reports success for later syncs.
  */
 final class FailureRun {
     private static final int CHANGES = 12;
@@ -32,10 +32,8 @@ final class FailureRun {
     private String doing = "open";
 
     /**
-     * Creates a run.
-     *
      * @param directory the store's directory, which does not exist yet
-     * @param seed determines the changes, whichever operation fails
+     * @param seed the seed of the changes, which are the same whichever operation fails
      */
     FailureRun(WatchedStores watched, Path directory, Durability durability, long seed) {
         this.watched = watched;
@@ -46,9 +44,9 @@ final class FailureRun {
     }
 
     /**
-     * Runs the test.
+     * Changes the store until one disk operation fails, and checks the store afterwards.
      *
-     * @param step the disk operation that fails, from 0
+     * @param step the number of the disk operation that fails, from 0
      * @return false if there were not that many operations
      */
     boolean run(int step) throws IOException {
@@ -99,7 +97,10 @@ final class FailureRun {
         }
     }
 
-    /** Checks that everything is refused without accessing the disk again, which might report success. */
+    /**
+     * Checks that after a failure the store refuses all changes without accessing the disk again, because the disk
+     * might falsely report success.
+     */
     private void checkFinal(LogStore store) throws IOException {
         int begun = disk.begun();
         LogContents left = LogContents.of(store);
@@ -121,7 +122,10 @@ final class FailureRun {
         assertEquals(left, LogContents.of(store), "contents after refused changes");
     }
 
-    /** Does what the engine does: drops what may not be on disk, syncs, and relies on the result. */
+    /**
+     * Recovers as the engine does: reopens the store, drops the entries that may not be on disk, syncs, and relies on
+     * the result.
+     */
     private void goOn() throws IOException {
         LogContents expected;
         try (LogStore store = watched.open(directory, durability, disk)) {

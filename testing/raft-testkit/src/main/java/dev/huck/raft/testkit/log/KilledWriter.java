@@ -17,8 +17,8 @@ import java.util.Random;
 import java.util.ServiceLoader;
 
 /**
- * Starts a process that changes a store and reports each change, kills it, and checks the store. The changes depend
- * only on the seed and the store's contents, so the test knows them.
+ * Starts a process that changes a log store and reports each change, kills the process, and checks the store. The
+ * changes depend only on the seed and the store's contents, so the test can compute them.
  */
 public final class KilledWriter {
     private static final String DONE = "done";
@@ -29,7 +29,7 @@ public final class KilledWriter {
     private final List<String> jvmOptions;
     private final long seed;
 
-    /** An action of the test. */
+    /** An action of the test that may throw an I/O exception. */
     public interface Step {
         /**
          * Runs the action.
@@ -42,9 +42,9 @@ public final class KilledWriter {
     /** Opens the store in this process. */
     public interface Opener {
         /**
-         * Opens the store. It may close one that it opened before.
+         * Opens the store, and may close a store that was opened before.
          *
-         * @param durability the level
+         * @param durability the durability level
          * @return the store
          * @throws IOException if that fails
          */
@@ -56,7 +56,7 @@ public final class KilledWriter {
      *
      * @param provider the store's provider
      * @param directory the store's directory
-     * @param durability the level
+     * @param durability the durability level
      * @param jvmOptions the JVM options that the store needs
      * @param seed the seed for the changes
      */
@@ -70,13 +70,14 @@ public final class KilledWriter {
     }
 
     /**
-     * Starts the process, kills it after some changes, and compares the store with the changes that it reported.
+     * Starts the process, kills it after some changes, and compares the store with the changes that the process
+     * reported.
      *
      * @param opener opens the store in this process
-     * @param closer closes it again
+     * @param closer closes the store again
      * @param changes the minimum number of changes
      * @param meanwhile runs while the process has the store open
-     * @return the change that it was about to make, or making, when it was killed: {@code Append},
+     * @return the change that the process was making, or about to make, when it was killed: {@code Append},
      *     {@code TruncateSuffix}, {@code TruncatePrefix}, {@code Reset}, {@code Sync} or {@code Shrink}
      * @throws IOException if the store fails
      * @throws InterruptedException if this thread is interrupted; the process is killed then too
@@ -141,9 +142,9 @@ public final class KilledWriter {
     }
 
     /**
-     * The main method of the process.
+     * The main method of the writer process.
      *
-     * @param arguments the store's name, its directory, the level, the seed
+     * @param arguments the store's name, its directory, the durability level, the seed
      * @throws IOException if the store fails
      */
     public static void main(String[] arguments) throws IOException {
@@ -156,7 +157,7 @@ public final class KilledWriter {
         LogContents contents = LogContents.of(store);
         Random random = new Random(Long.parseLong(arguments[3]));
         PrintStream out = System.out;
-        while (!out.checkError()) { // until it is killed or the test has ended
+        while (!out.checkError()) { // until the process is killed or the test has ended
             LogChange change = LogChange.random(random, contents, LogChange.Size.ANY);
             change.in(store);
             change.in(contents);

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** A change of a log. It can be applied to a store and to the expected contents. */
+/** A change of a log, which can be applied to a store and to the expected contents. */
 sealed interface LogChange {
 
     /** Applies the change to a store. */
@@ -17,7 +17,7 @@ sealed interface LogChange {
     /** Applies the change to the expected contents. */
     void in(LogContents contents);
 
-    /** {@link LogStore#append}. */
+    /** A call of {@link LogStore#append}. */
     record Append(List<LogEntry> entries) implements LogChange {
         @Override
         public void in(LogStore store) throws IOException {
@@ -36,7 +36,7 @@ sealed interface LogChange {
         }
     }
 
-    /** {@link LogStore#truncateSuffix}. */
+    /** A call of {@link LogStore#truncateSuffix}. */
     record TruncateSuffix(long from) implements LogChange {
         @Override
         public void in(LogStore store) throws IOException {
@@ -49,7 +49,7 @@ sealed interface LogChange {
         }
     }
 
-    /** {@link LogStore#truncatePrefix}. */
+    /** A call of {@link LogStore#truncatePrefix}. */
     record TruncatePrefix(long through) implements LogChange {
         @Override
         public void in(LogStore store) throws IOException {
@@ -62,7 +62,7 @@ sealed interface LogChange {
         }
     }
 
-    /** {@link LogStore#reset}. */
+    /** A call of {@link LogStore#reset}. */
     record Reset(LogPosition base) implements LogChange {
         @Override
         public void in(LogStore store) throws IOException {
@@ -75,7 +75,7 @@ sealed interface LogChange {
         }
     }
 
-    /** {@link LogStore#sync}. */
+    /** A call of {@link LogStore#sync}. */
     record Sync() implements LogChange {
         @Override
         public void in(LogStore store) throws IOException {
@@ -86,7 +86,7 @@ sealed interface LogChange {
         public void in(LogContents contents) {}
     }
 
-    /** {@link LogStore#shrink}. */
+    /** Calls of {@link LogStore#shrink} until nothing is left to reclaim. */
     record Shrink() implements LogChange {
         @Override
         public void in(LogStore store) throws IOException {
@@ -100,7 +100,7 @@ sealed interface LogChange {
         public void in(LogContents contents) {}
     }
 
-    /** The size of random changes, and how often they are a sync. */
+    /** The size of random changes, and the percentage of them that are syncs. */
     enum Size {
         /** Up to 300 entries of up to 20,000 bytes; few syncs. */
         ANY(300, 20_000, 5),
@@ -118,7 +118,7 @@ sealed interface LogChange {
         }
     }
 
-    /** A valid random change. The same random numbers and contents give the same change. */
+    /** Returns a valid random change. The same random numbers and contents give the same change. */
     static LogChange random(Random random, LogContents contents, Size size) {
         long base = contents.base().index();
         long last = contents.last().index();

@@ -9,7 +9,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** The contents of a log as a value, expected or found. Equal if base and all entries are equal. */
+/**
+ * The expected or actual contents of a log, as a value. Two instances are equal if their bases and all their entries
+ * are equal.
+ */
 final class LogContents {
     private LogPosition base = LogPosition.START;
     private final List<LogEntry> entries = new ArrayList<>();

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The states that a log has had since the last sync, and those that the current change may leave: the states that are
- * allowed after a crash.
+ * Tracks the states that a log is allowed to have after a crash: the states since the last sync, and the states that
+ * the current change may leave.
  */
 final class LogHistory {
-    /** Oldest first. The first is durable, the last is the current state. */
+    /** The log's states, oldest first. The first is durable, the last is the current state. */
     private final List<LogContents> states = new ArrayList<>();
 
     /** The states that the current change may leave if it is interrupted. */
@@ -44,7 +44,7 @@ final class LogHistory {
         }
     }
 
-    /** The change has returned. */
+    /** Records that the current change has completed. */
     void end() {
         states.addAll(underWay);
         if (syncing) {
@@ -55,19 +55,19 @@ final class LogHistory {
         syncing = false;
     }
 
-    /** The last entry that is certainly on disk if a change fails now. */
+    /** Returns the index of the last entry that is certainly on disk if a change fails now. */
     long trusted() {
         return trusted;
     }
 
-    /** The states allowed if the process is killed now: all completed changes, and part of the current one. */
+    /** The states allowed if the process is killed now: all completed changes, and part of the current change. */
     List<LogContents> afterDeath() {
         List<LogContents> possible = new ArrayList<>(underWay);
         possible.add(now());
         return possible;
     }
 
-    /** The states allowed if the power fails now: everything synced, and part of what followed. */
+    /** The states allowed if the power fails now: all synced changes, and a prefix of the later changes. */
     List<LogContents> afterPowerCut() {
         List<LogContents> possible = new ArrayList<>(states);
         possible.addAll(underWay);

@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** The part of {@link LogStoreContract} for all stores, durable or not: changes and reads. */
+/** The part of {@link LogStoreContract} that tests changes and reads, and applies to all stores, durable or not. */
 public abstract class LogStoreChangeContract extends LogStoreFixture {
     private static final String LOCKED =
             "deadlock in a sink that uses the store: read() must not hold a lock while it calls"
                     + " its sink (see LogStore.read)";
 
-    /** For subclasses. */
+    /** Lets a store's test class inherit the tests of changes and reads. */
     protected LogStoreChangeContract() {}
 
     @Test

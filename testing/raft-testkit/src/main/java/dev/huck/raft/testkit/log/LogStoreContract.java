@@ -37,7 +37,7 @@ public abstract class LogStoreContract extends LogStoreDamageContract {
     private static final int CHANGES = 400;
     private static final int KILLS = 2;
 
-    /** For subclasses. */
+    /** Lets a store's test class inherit all contract tests. */
     protected LogStoreContract() {}
 
     @Test

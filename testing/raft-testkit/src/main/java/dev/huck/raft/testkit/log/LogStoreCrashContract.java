@@ -8,12 +8,15 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The part of {@link LogStoreContract} about crashes between any two disk operations, and about failing ones. */
+/**
+ * The part of {@link LogStoreContract} that tests crashes between any two disk operations, and disk operations that
+ * fail.
+ */
 public abstract class LogStoreCrashContract extends LogStoreChangeContract {
     private static final int CRASHES = 200;
     private static final int BRIEF_CRASHES = 50;
 
-    /** For subclasses. */
+    /** Lets a store's test class inherit the crash tests. */
     protected LogStoreCrashContract() {}
 
     @Test
@@ -47,7 +50,7 @@ public abstract class LogStoreCrashContract extends LogStoreChangeContract {
         long seed = seed("failing steps");
         Durability[] levels = Durability.values();
         int step = 0;
-        int without = 0; // a level may have fewer steps than the next
+        int without = 0; // one durability level may have fewer disk operations than the next
         while (without < levels.length) {
             Durability durability = levels[step % levels.length];
             boolean failed = new FailureRun(watched.get(), inTemporary("failing" + step), durability, seed).run(step);

@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The part of {@link LogStoreContract} about damaged entries that had been synced: only they may be lost. Needs
+ * The part of {@link LogStoreContract} that damages synced entries and checks that no other entries are lost. Needs
  * {@link #faults}.
  */
 public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     private static final int PAYLOAD_BYTES = 200;
     private static final int ROUNDS = 12;
 
-    /** For subclasses. */
+    /** Lets a store's test class inherit the tests of damaged entries. */
     protected LogStoreDamageContract() {}
 
     @Test
@@ -61,7 +61,8 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     }
 
     /**
-     * Truncates at, before and after the damage, and right after it, so that the new last entry would be a damaged one.
+     * Truncates at, before and after the damage, and directly after the damage, where the new last entry is a damaged
+     * one.
      */
     @Test
     public void theSuffixIsTruncatedAnywhereInADamagedLog() throws IOException {
@@ -130,7 +131,10 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
         expected.assertFoundIn(reopen());
     }
 
-    /** A log of 400 entries in two terms, synced, damaged and reopened; null if the test can't damage it. */
+    /**
+     * Creates a log of 400 entries in two terms, then syncs, damages and reopens it. Returns null if the test can't
+     * damage the store.
+     */
     private @Nullable DamagedContents damaged(long... victims) throws IOException {
         if (!durable()) {
             return null;

@@ -13,7 +13,7 @@ public interface LogStoreFaults {
      *
      * @param directory the directory of the closed store
      * @param entry an entry of the log, with a long and unique payload
-     * @throws IOException if that fails
+     * @throws IOException if the files can't be changed
      */
     void damage(Path directory, LogEntry entry) throws IOException;
 

@@ -34,13 +34,13 @@ public abstract class LogStoreFixture {
     private @Nullable Path temporary;
     private @Nullable LogStore open;
 
-    /** For subclasses. */
+    /** Lets the contract classes share this fixture. */
     protected LogStoreFixture() {}
 
     /**
-     * The store under test.
+     * Returns the provider of the store under test.
      *
-     * @return the provider that opens it
+     * @return the provider that opens the store
      */
     protected abstract LogStoreProvider provider();
 
@@ -54,8 +54,8 @@ public abstract class LogStoreFixture {
     }
 
     /**
-     * Override this to report each of the store's disk operations. Otherwise the tests that crash after each of them,
-     * or let one fail, are skipped.
+     * Override this to report each of the store's disk operations. Otherwise the tests that crash after each disk
+     * operation, or make one fail, are skipped.
      *
      * @return empty by default
      */
@@ -73,8 +73,9 @@ public abstract class LogStoreFixture {
     }
 
     /**
-     * Override this if the random tests take too long for every build. They then try each kind of crash and damage at each
-     * level too, but fewer times. {@code -Dhuck.log.full=true} runs them at their full size anyway.
+     * Override this to return true if the random tests take too long for every build. The tests then still try each
+     * kind of crash and damage at each durability level, but fewer times. {@code -Dhuck.log.full=true} runs them at
+     * their full size anyway.
      *
      * @return false by default
      */
@@ -90,7 +91,7 @@ public abstract class LogStoreFixture {
      * Opens the store of the test.
      *
      * @param directory a temporary directory from JUnit
-     * @throws IOException if it can't be opened
+     * @throws IOException if the store can't be opened
      */
     @BeforeEach
     public final void openStore(@TempDir Path directory) throws IOException {
@@ -101,7 +102,7 @@ public abstract class LogStoreFixture {
     /**
      * Closes the store of the test.
      *
-     * @throws IOException if it can't be closed
+     * @throws IOException if the store can't be closed
      */
     @AfterEach
     public final void closeStore() throws IOException {
@@ -135,10 +136,10 @@ public abstract class LogStoreFixture {
     }
 
     /**
-     * Runs an operation that deadlocks if the store holds a lock in the wrong place. Such a store is not closed,
-     * because that might deadlock too.
+     * Runs an operation that deadlocks if the store holds a lock in the wrong place. A deadlocked store is not closed,
+     * because closing might deadlock too.
      *
-     * @param otherwise the failure message if it does not finish in time
+     * @param otherwise the failure message if the operation does not finish in time
      */
     final void endsInTime(String otherwise, Step step) throws IOException {
         FutureTask<@Nullable Void> task = new FutureTask<>(() -> {
@@ -192,7 +193,7 @@ public abstract class LogStoreFixture {
         return seed;
     }
 
-    /** Prints that something is not tested, because it might go unnoticed otherwise. */
+    /** Prints that a test is skipped, because the skip might go unnoticed otherwise. */
     final void skipped(String what, String why) {
         System.out.println("SKIPPED " + provider().name() + " " + what + ": " + why);
     }

@@ -17,12 +17,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The part of {@link LogStoreContract} about detecting damaged records. */
+/** The part of {@link LogStoreContract} that tests the detection of damaged records. */
 public abstract class LogStoreRecordsContract extends LogStoreCrashContract {
-    /** Larger than a single write of any store. */
+    /** A payload size that is larger than a single write of any store. */
     private static final int LARGE = 1_200_000;
 
-    /** For subclasses. */
+    /** Lets a store's test class inherit the tests of damaged records. */
     protected LogStoreRecordsContract() {}
 
     @Test

@@ -37,7 +37,7 @@ public final class SmallDisk implements AutoCloseable {
         must("mount", "-o", "remount,size=" + size, directory.toString());
     }
 
-    /** Unmounts it once no file is open or mapped any more. */
+    /** Unmounts the file system as soon as none of its files is open or mapped. */
     @Override
     public void close() {
         must("umount", "-l", directory.toString());

@@ -6,8 +6,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 
 /**
- * The directory of a store that reports its disk operations. Knows what a crash would leave at any moment, and can let
- * an operation fail.
+ * Tracks the directory of a store that reports its disk operations. It knows which files a crash would leave at any
+ * moment, and can make one operation fail.
  */
 final class WatchedDisk implements DiskSteps {
     /** The message of injected failures. */
@@ -21,25 +21,23 @@ final class WatchedDisk implements DiskSteps {
     private int begun;
     private int failing = NEVER;
 
-    /** Called after each operation, from within the store's code. */
+    /** Is called after each disk operation, from within the store's code. */
     interface Listener {
-        /** Does nothing. */
+        /** A listener that ignores all operations. */
         Listener NONE = (state, written) -> {};
 
         /**
-         * An operation is complete.
+         * Called when a disk operation is complete.
          *
-         * @param state computes what a crash would leave now
-         * @param written whether it was a change and not a sync
+         * @param state computes the files that a crash would leave now
+         * @param written true if the operation was a change, false if it was a sync
          */
         void step(DiskState state, boolean written);
     }
 
     /**
-     * Creates a watched directory.
-     *
      * @param directory the store's directory
-     * @param state its contents
+     * @param state the directory's contents
      */
     WatchedDisk(Path directory, DiskState state, Listener listener) {
         this.directory = directory;
@@ -47,7 +45,10 @@ final class WatchedDisk implements DiskSteps {
         this.listener = listener;
     }
 
-    /** Lets one operation fail, but none after it: an operating system may report success after a failed write. */
+    /**
+     * Makes one disk operation fail, but no later one, because an operating system may report success after a failed
+     * write.
+     */
     void fail(int step) {
         failing = step;
     }
@@ -84,7 +85,10 @@ final class WatchedDisk implements DiskSteps {
         }
     }
 
-    /** Also detects changes that the store did not report. */
+    /**
+     * Rereads the directory and returns whether it has changed, which also detects changes that the store did not
+     * report.
+     */
     private boolean look() {
         try {
             return state.look(directory);

@@ -9,13 +9,13 @@ import java.nio.file.Path;
 public interface WatchedStores {
 
     /**
-     * Opens a store like its provider.
+     * Opens a store as its provider does, but with a listener for disk operations.
      *
-     * @param directory as for the provider
-     * @param durability as for the provider
+     * @param directory the store's directory
+     * @param durability the durability level
      * @param steps must be notified of the store's disk operations, including those during opening
      * @return the open store
-     * @throws IOException if it can't be opened, or an operation fails
+     * @throws IOException if the store can't be opened, or a disk operation fails
      */
     LogStore open(Path directory, Durability durability, DiskSteps steps) throws IOException;
 }

@@ -19,17 +19,17 @@ import javax.tools.ToolProvider;
 
 /** Compiles sources in memory. */
 final class MemoryCompiler {
-    /** The libraries of the sources' annotations may be missing at run time, so the annotations are declared here. */
+    /** The source of JSpecify's annotation, which is declared here because its library may be missing at run time. */
     private static final String NULLABLE = "package org.jspecify.annotations;"
             + " @java.lang.annotation.Target({java.lang.annotation.ElementType.TYPE_USE}) public @interface Nullable {}";
 
     private MemoryCompiler() {}
 
     /**
-     * Compiles.
+     * Compiles Java sources without writing any file.
      *
-     * @param sources content by path, such as {@code a/b/C.java}
-     * @param classPath the class path for everything else
+     * @param sources the source texts by path, such as {@code a/b/C.java}
+     * @param classPath the class path of the classes that the sources use
      * @return class files by binary name
      */
     static Map<String, byte[]> compile(Map<String, String> sources, String classPath) throws IOException {

@@ -13,13 +13,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A realistic mistake, described as changes to the real sources. So the published jars contain no switches for bugs.
+ * A realistic bug, described as a patch to the real sources, so that the published jars contain no switches for bugs.
  *
- * <p>Read from a text file with the lines {@code title:}, {@code search:} (for bugs of the core: options of a search
- * that finds it), {@code needs:} (what only few runs have, and this bug can't be seen without: see {@link Profile#has}) and
- * {@code file:} (relative to the source folder), followed by changes. In each change, the lines
- * between {@code <<<<} and {@code ====} are replaced by those up to {@code >>>>}. A further {@code file:} starts the
- * changes of another file. The old lines must occur exactly once: a bug that no longer fits the sources is an error.
+ * <p>A bug is read from a text file with the lines {@code title:}, {@code search:} (for bugs of the consensus core: the
+ * options of a model-checking search that finds the bug), {@code needs:} (rare features that a run must have to reveal
+ * the bug: see {@link Profile#has}) and {@code file:} (relative to the source folder), followed by changes. In each
+ * change, the lines between {@code <<<<} and {@code ====} are replaced by the lines up to {@code >>>>}. A further
+ * {@code file:} starts the changes of another file. The old lines must occur exactly once: a patch that does not match
+ * the sources is an error.
  */
 final class PlantedBug {
     private final String name;
@@ -46,13 +47,13 @@ final class PlantedBug {
         return title;
     }
 
-    /** The options of a search of all orders of events that finds it; null if a search is not suitable. */
+    /** Returns the options of a model-checking search that finds the bug; null if a search is not suitable. */
     @Nullable
     String search() {
         return search;
     }
 
-    /** Whether the run of a seed has what it takes to see the bug. */
+    /** Returns whether the run of a seed has the features that are needed to reveal the bug. */
     boolean canBeSeen(long seed) {
         if (needs.isEmpty()) {
             return true;
@@ -107,7 +108,7 @@ final class PlantedBug {
             } else if (line.startsWith("file: ")) {
                 file = line.substring(6);
             } else if (!line.isBlank()) {
-                throw new IllegalArgumentException(name + ": what is '" + line + "'?");
+                throw new IllegalArgumentException(name + ": unexpected line '" + line + "'");
             }
         }
         if (title.isEmpty() || edits.isEmpty() || part != null) {

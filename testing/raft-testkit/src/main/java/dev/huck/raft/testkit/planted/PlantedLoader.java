@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads a second copy of the engine and the simulator, with some classes replaced. Everything else is shared, except
- * for the API's internal classes, which its module only exports to the engine.
+ * Loads a second copy of the engine and the simulator, with some classes replaced. The API's internal classes are
+ * copied too, because their module exports them only to the engine. All other classes are shared.
  */
 final class PlantedLoader extends ClassLoader {
     private final Map<String, byte[]> replaced;

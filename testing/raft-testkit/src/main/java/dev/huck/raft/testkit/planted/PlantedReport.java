@@ -9,13 +9,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The planted bugs, and the number of seeds that it took to find each. */
+/** A table of the planted bugs and the number of seeds that it took to find each bug. */
 final class PlantedReport {
     private static final Pattern ROW = Pattern.compile("\\| `([^`]+)` \\| .* \\| (\\d+) \\| .* \\|");
 
     private final List<Row> rows = new ArrayList<>();
 
-    /** A bug; the seed is 0 if it was not found. */
+    /** One bug's row in the table; the seed is 0 if the bug was not found. */
     private record Row(PlantedBug bug, long seed, String brokenPromise) {}
 
     void add(PlantedBug bug, long seed, @Nullable String violation) {
@@ -32,10 +32,10 @@ final class PlantedReport {
     }
 
     /**
-     * The median number of seeds. A bug that was not found counts as more than all that were run. For an even number,
-     * the lower one of the two in the middle.
+     * Returns the median number of seeds needed to find a bug. A bug that was not found counts as needing more seeds
+     * than were run. For an even number of bugs, the lower of the two middle values is used.
      *
-     * @return the number of seeds, or that it is more than were run
+     * @return the number of seeds, or {@code >N} if it exceeds the N seeds that were run
      */
     String median() {
         long[] seeds = rows.stream()
@@ -50,10 +50,10 @@ final class PlantedReport {
     }
 
     /**
-     * Parses a table.
+     * Parses the Markdown table of an earlier report.
      *
-     * @param markdown its lines, as written by {@link #markdown}
-     * @return the seed that found each bug, by name; without those that were not found
+     * @param markdown the table's lines, as written by {@link #markdown}
+     * @return the seed that found each bug, by the bug's name; bugs that were not found are omitted
      */
     static Map<String, Long> seeds(List<String> markdown) {
         Map<String, Long> seeds = new HashMap<>();

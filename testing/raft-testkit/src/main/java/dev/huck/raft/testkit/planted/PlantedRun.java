@@ -22,11 +22,16 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Plants one bug after the other and runs seeds until one fails. The real code must then pass with that seed. */
+/**
+ * Plants one bug after the other and runs seeds until a seed fails. The unmodified code must then pass with that seed.
+ */
 public final class PlantedRun {
     /** After this many seeds, a bug counts as not found. */
     public static final int MOST_SEEDS = 5_000;
-    /** The same, when the table's seed no longer finds it: a run that is to be short does not look for a new one for long. */
+    /**
+     * The maximum number of seeds to try when the seed from an earlier report does not find the bug. It is small to
+     * keep such a run short.
+     */
     private static final int MORE_SEEDS = 100;
 
     private final Path home;
@@ -36,8 +41,6 @@ public final class PlantedRun {
     private final Map<String, Long> known;
 
     /**
-     * Creates a run.
-     *
      * @param home the project's root folder
      * @param threads number of seeds to run in parallel
      * @param out receives a row for each bug
@@ -54,11 +57,10 @@ public final class PlantedRun {
     }
 
     /**
-     * Returns a faster run: for each bug it first tries the seed from an earlier table, and a hundred others if that one
-     * does not find it.
+     * Returns a faster runner: for each bug it first tries the seed from an earlier report, and a hundred other seeds
+     * if that seed does not find the bug.
      *
      * @param table a table written by {@link #run}
-     * @return the run
      * @throws IOException when the table can't be read
      */
     public PlantedRun with(Path table) throws IOException {
@@ -68,17 +70,17 @@ public final class PlantedRun {
     private record Finding(long seed, String violation) {}
 
     /**
-     * Runs all bugs, or some.
+     * Plants and searches for all bugs, or for the named ones.
      *
-     * @param only their names, separated by commas; empty for all
-     * @param report where to write the table; null for nowhere
+     * @param only the bugs' names, separated by commas; empty for all
+     * @param report the file to write the table to; null for none
      * @return whether all bugs were found and the real code passed with the same seeds
      * @throws IOException when the sources can't be read, or the table not written
      */
     public boolean run(String only, @Nullable Path report) throws IOException {
         Finding broken = look(load(Map.of()), 1);
         if (broken != null) {
-            out.println("nothing is planted, and seed 1 fails all the same: " + broken.violation);
+            out.println("seed 1 fails even without a planted bug:" + broken.violation);
             return false;
         }
         PlantedReport table = new PlantedReport();
@@ -94,15 +96,14 @@ public final class PlantedRun {
         return all && table.planted() > 0;
     }
 
-    /** Code with a planted bug. */
+    /** The engine and simulator with one bug planted. */
     @FunctionalInterface
     public interface Planted {
         /**
-         * Runs a simulation with it.
+         * Runs a simulation with the planted bug.
          *
-         * @param spec the run
          * @param trace receives a readable transcript; null for none
-         * @return as {@link SeedTest#apply}
+         * @return the same list as {@link SeedTest#apply}
          */
         List<String> run(RunSpec spec, @Nullable Consumer<String> trace);
     }
@@ -231,7 +232,7 @@ public final class PlantedRun {
         for (int i = 0; i < threads; i++) {
             Thread worker = new Thread(
                     () -> {
-                        // Smaller seeds that are still running may fail as well; larger ones don't matter.
+                        // Smaller seeds that are still running may fail as well; larger seeds don't matter.
                         for (long seed = next(seeds, first); seed > 0; seed = next(seeds, first)) {
                             Finding finding = look(code, seed);
                             if (finding != null) {
@@ -253,7 +254,7 @@ public final class PlantedRun {
         return first[0];
     }
 
-    /** Returns the next seed to run; 0 if there is none, or one has failed. */
+    /** Returns the next seed to run; 0 if there is none, or a seed has already failed. */
     private static synchronized long next(PrimitiveIterator.OfLong seeds, Finding[] first) {
         return first[0] == null && seeds.hasNext() ? seeds.nextLong() : 0;
     }

@@ -8,18 +8,17 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Plants one bug after the other and runs the search that the bug specifies. Without the bug, the search must find
- * nothing.
+ * Plants one bug after the other and runs the model-checking search that the bug specifies. Without the bug, the search
+ * must find no violation.
  */
 public final class PlantedSearch {
     private final Path home;
     private final PrintStream out;
 
     /**
-     * Creates a run.
-     *
      * @param home the project's root folder
-     * @param out receives a row for each bug, and the shortest way to reproduce it if there is only one bug
+     * @param out receives a row for each bug and, if only one bug is run, the shortest sequence of events that
+     *     reproduces it
      */
     public PlantedSearch(Path home, PrintStream out) {
         this.home = home;
@@ -27,10 +26,10 @@ public final class PlantedSearch {
     }
 
     /**
-     * Runs all bugs that specify a search, or one.
+     * Runs all bugs that specify a search, or only the named bug.
      *
      * @param only the bug's name; empty for all
-     * @return whether all were found
+     * @return whether all bugs were found
      * @throws IOException when the sources can't be read
      */
     public boolean run(String only) throws IOException {

@@ -1,2 +1,2 @@
-/** Bugs planted into the real sources, to see whether the simulator finds them. */
+/** Mutation testing of the simulator: plants bugs into the real sources, and checks that the simulator finds them. */
 package dev.huck.raft.testkit.planted;

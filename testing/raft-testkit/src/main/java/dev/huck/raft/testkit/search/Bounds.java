@@ -1,10 +1,10 @@
 package dev.huck.raft.testkit.search;
 
 /**
- * The bounds of a search. Everything within them is tried in every order.
+ * The bounds of a model-checking search. All events within these bounds are tried in every order.
  *
  * @param nodes number of cores, at most 5
- * @param voters how many of them, starting with the first, are initially voters; the others know no cluster
+ * @param voters how many nodes, starting with the first, are initially voters; the other nodes know no cluster
  * @param terms the last term in which nodes may campaign; all start in term 0 with empty logs
  * @param entries number of proposed commands
  * @param crashes number of restarts from durable data
@@ -36,7 +36,7 @@ public record Bounds(
         int depth,
         int states) {
 
-    /** Checks the ranges. */
+    /** Validates the ranges of the bounds. */
     public Bounds {
         if (nodes < 1 || nodes > 5 || voters < 1 || voters > nodes) {
             throw new IllegalArgumentException("1 to 5 nodes, and at least one of them a voter");

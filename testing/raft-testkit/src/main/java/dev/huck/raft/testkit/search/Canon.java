@@ -5,8 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Computes the same number for all worlds that differ only in the numbering of nodes, rounds and streams. The numbers
- * are 64-bit hashes: among ten million states, two are confused with a probability of about 10⁻⁵.
+ * Computes the same hash for all cluster states that differ only in the numbering of nodes, heartbeat rounds and
+ * replication streams (symmetry reduction). The hashes have 64 bits: among ten million states, two collide with a
+ * probability of about 10⁻⁵.
  */
 final class Canon {
     /** Number of ranks that fit into a key, four bits each. */
@@ -43,7 +44,7 @@ final class Canon {
         }
     }
 
-    /** Returns the world's number. */
+    /** Returns the canonical hash of a cluster state. */
     long of(World world) {
         int count = world.nodes.length;
         int all = count + world.messages.length;
@@ -64,7 +65,10 @@ final class Canon {
         return least;
     }
 
-    /** Only orders with ascending colours are tried: there is always at least one, and usually only one. */
+    /**
+     * Returns whether a permutation of the nodes has ascending symmetry hashes. Only such permutations are tried: there
+     * is always at least one, and usually only one.
+     */
     private boolean isSorted(int[] order) {
         for (int i = 1; i < order.length; i++) {
             if (locals[order[i - 1]].colour > locals[order[i]].colour) {
@@ -74,7 +78,10 @@ final class Canon {
         return true;
     }
 
-    /** Determines all ranks, and a signature for each row; returns 0 if they don't fit. */
+    /**
+     * Determines the ranks of all rounds and streams, and packs each row's ranks into a signature, which is 0 if the
+     * ranks don't fit.
+     */
     private void rank(int all) {
         rankedCount = 0;
         for (int i = 0; i < all; i++) {
@@ -102,7 +109,10 @@ final class Canon {
         }
     }
 
-    /** The rank among comparable numbers: those of one term's leader, or those of one stream's peer and term. */
+    /**
+     * Returns the rank of a round among the rounds of the same term, or of a stream among the streams of the same peer
+     * and term.
+     */
     private int rank(long token) {
         int at = Arrays.binarySearch(ranked, 0, rankedCount, token);
         int first = at;
@@ -181,7 +191,7 @@ final class Canon {
         }
     }
 
-    /** Parts have no order, so their hashes are added. */
+    /** Hashes the per-peer parts of a row. The parts have no order, so their hashes are added. */
     private int parts(long[] row, int at) {
         long outer = hash;
         long sum = Tokens.value(row[at]);

@@ -5,9 +5,9 @@ import dev.huck.raft.core.message.Message;
 import java.util.Arrays;
 
 /**
- * Recognises messages that have no effect whenever they arrive. They are treated as delivered, so that they neither
- * count as in flight nor create additional worlds. The rules only rely on terms, and a leader's match index within a
- * stream, never decreasing.
+ * Recognises messages that have no effect whenever they arrive. Such messages are treated as delivered, so that they
+ * neither count as in flight nor create additional cluster states. The rules rely only on two facts: terms never
+ * decrease, and a leader's match index never decreases within a replication stream.
  */
 final class Idle {
     private final Nodes nodes;
@@ -36,7 +36,7 @@ final class Idle {
         Message message = sent.message();
         long term = to.durable.hardState().term();
         if (message.term() > term) {
-            return false; // It carries a new term.
+            return false; // The message carries a new term.
         }
         if (message instanceof Message.PreVoteReply reply) {
             // A valid pre-vote is for the next term; the commit index may tell a removed node that it was removed.
@@ -53,12 +53,15 @@ final class Idle {
             if (to.role == Role.LEADER) {
                 return reply.accepted() && changesNothing(sent, to);
             }
-            return term == lastTerm && !asks; // It never leads again, so replies have no effect.
+            return term == lastTerm && !asks; // The receiver never leads again, so replies have no effect.
         }
         return false;
     }
 
-    /** Tested instead of assumed, so that a core that counts messages wrongly is detected. */
+    /**
+     * Delivers the message to see whether it has an effect. Assuming the answer would hide a core that counts replies
+     * wrongly.
+     */
     private boolean changesNothing(Sent sent, Local to) {
         Local.Outcome outcome = nodes.step(to, new Step(Step.Kind.DELIVER, to.node, sent.number()));
         return outcome.next() == to.number && outcome.sent().length == 0;

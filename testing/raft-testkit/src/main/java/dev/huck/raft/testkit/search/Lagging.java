@@ -7,7 +7,7 @@ import dev.huck.raft.core.cluster.Loss;
 import dev.huck.raft.testkit.core.Durable;
 import java.util.List;
 
-/** A cluster whose first entries are compacted, and whose last node has none of them. */
+/** The initial state of a cluster whose first entries are compacted, and whose last node has none of those entries. */
 final class Lagging {
     static final LogPosition COVERED = new LogPosition(1, 1);
 

@@ -12,23 +12,24 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state of one node, and how it was reached. The core is not stored but recreated from the same events when needed.
- * The results of events are remembered, so a core takes each step only once, in however many worlds it occurs.
+ * The state of one node in the model checker, and the steps that led to it. The consensus core is not stored, but
+ * recreated by replaying those steps when needed. The result of each step is cached, so a core takes a step only once,
+ * however many cluster states contain this node state.
  */
 final class Local {
     final int number;
     final int node;
-    /** The initial disk, and the steps since then, newest first. */
+    /** The node's initial disk. The next two fields link to the previous state and the step that led here. */
     final Durable start;
 
     final @Nullable Local before;
     final @Nullable Step step;
 
     final Row row;
-    /** Equal for two nodes that only differ in their numbers. */
+    /** A hash that is equal for two nodes that differ only in their node numbers. */
     final long colour;
 
-    // The data used by the checks and for choosing the next events.
+    // The following fields are used by the invariant checks and for choosing the next events.
     final Role role;
     final boolean voter;
     final long term;
@@ -37,9 +38,9 @@ final class Local {
     final Configuration configuration;
     final int unwritten;
     final int unstored;
-    /** Messages that wait for a write. */
+    /** The number of messages that wait for a disk write. */
     final int held;
-    /** The core's log, whether written or not. */
+    /** The core's log, including the entries that are not written yet. */
     final Durable log;
 
     final long[] contents;
@@ -49,10 +50,10 @@ final class Local {
     /**
      * The result of a step.
      *
-     * @param next the node's next state; -1 if an invariant was violated
+     * @param next the number of the node's next state; -1 if an invariant was violated
      * @param sent the messages sent
      * @param answeredRead the read that may now be answered; -1 for none
-     * @param answeredAt its index
+     * @param answeredAt the read index of that read
      * @param violation the violated invariant; null for none
      */
     record Outcome(int next, int[] sent, int answeredRead, long answeredAt, @Nullable String violation) {}
@@ -102,7 +103,10 @@ final class Local {
         outcomes.put(key, outcome);
     }
 
-    /** Equal for two nodes that only differ in their numbers, usually different for others. */
+    /**
+     * Computes a hash that is equal for two nodes that differ only in their node numbers, and usually differs
+     * otherwise.
+     */
     private long colour(CoreHost host) {
         long hash = Tokens.mix(role.name().length() + 8 * term + 64 * commit + 512L * unwritten + 4096L * unstored);
         hash = Tokens.mix(hash

@@ -22,18 +22,18 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** All states of single nodes that were reached, and the steps between them. */
+/** All states of single nodes that the model checker has reached, and the steps between those states. */
 final class Nodes {
     private static final long TIMEOUT = 1L << 40;
-    /** Longer than an election timeout, so all earlier events are older than one. */
+    /** A clock jump that is longer than an election timeout, so that every timer started earlier expires. */
     private static final long JUMP = TIMEOUT + 1;
-    /** A heartbeat may be due at any time. */
+    /** The heartbeat interval is 0, so that a heartbeat may be due at any time. */
     static final Settings SETTINGS = new Settings(Durability.HIGH, 0, TIMEOUT, TIMEOUT, 0);
 
-    /** One entry per message, so that one may arrive without the next. */
+    /** One entry per message, so that an entry may arrive without the next entry. */
     private static final Limits LIMITS =
             new Limits(1, 1 << 30, 64, 1 << 30, 1 << 30, 1 << 30, Long.MAX_VALUE, 0, 1 << 20);
-    /** An election may be due at any time; the search decides which node is first. */
+    /** Election timeouts are not randomized; the search decides which node times out first. */
     private static final RandomGenerator NO_CHANCE = () -> 0;
 
     private final boolean asynchronous;
@@ -73,7 +73,7 @@ final class Nodes {
         return locals.size();
     }
 
-    /** Steps executed by cores, without replays. */
+    /** Returns the number of steps that cores have executed, not counting replays. */
     long steps() {
         return steps;
     }
@@ -115,7 +115,7 @@ final class Nodes {
         }
     }
 
-    /** Repeats a step and describes its effects. */
+    /** Repeats a step and collects its effects. */
     Local.Outcome again(Local from, Step step, List<Effect> effects) {
         Local.Outcome outcome = step(from, step);
         boolean[] telling = new boolean[1];
@@ -132,7 +132,7 @@ final class Nodes {
             perform(host, step);
             settle(host);
         } catch (RuntimeException | AssertionError e) {
-            return outcome; // It says so itself.
+            return outcome; // The cached result already describes the failure.
         }
         return outcome;
     }
@@ -227,7 +227,7 @@ final class Nodes {
         return known.number();
     }
 
-    /** Checks a node's votes, reads and disk. */
+    /** Observes a core's effects during a step, and checks its votes, reads and durable state. */
     private static final class Watch implements Consumer<Effect> {
         private @Nullable CoreHost host;
         private HardState hard = new HardState(0, 0);
@@ -244,7 +244,7 @@ final class Nodes {
         @Override
         public void accept(Effect effect) {
             if (host == null) {
-                return; // It belongs to an earlier step.
+                return; // The effect belongs to the replay of an earlier step.
             }
             if (effect instanceof Effect.Send send) {
                 leaves(host, send.message());
@@ -256,7 +256,7 @@ final class Nodes {
             }
         }
 
-        /** Term and vote on disk: terms never decrease, and the vote of a term never changes. */
+        /** Checks the term and vote on disk: terms never decrease, and the vote of a term never changes. */
         void written() {
             if (host == null) {
                 return;
@@ -269,7 +269,7 @@ final class Nodes {
             hard = now;
         }
 
-        /** A vote is only sent once it is on disk (Raft §5.2). */
+        /** Checks that a vote is sent only once it is on disk (Raft §5.2). */
         void leaves(CoreHost from, Message message) {
             long candidate = 0;
             if (message instanceof Message.VoteReply reply && reply.granted()) {
@@ -288,7 +288,7 @@ final class Nodes {
         }
     }
 
-    /** The initial clusters: empty logs in term 0, or a last node that lags far behind. */
+    /** Returns the nodes' initial disks: empty logs in term 0, or a cluster whose last node lags far behind. */
     List<Durable> beginning(Bounds bounds) {
         List<Member> members = new ArrayList<>();
         for (int node = 0; node < bounds.voters(); node++) {

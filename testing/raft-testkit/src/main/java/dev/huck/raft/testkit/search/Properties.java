@@ -6,7 +6,10 @@ import dev.huck.raft.core.cluster.Member;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** The invariants of every world, checked whenever a node has changed. Quorums are counted here, not by the core. */
+/**
+ * The invariants of every cluster state, checked whenever a node has changed. This class counts quorums itself instead
+ * of trusting the core.
+ */
 final class Properties {
     private final Nodes nodes;
 
@@ -15,9 +18,9 @@ final class Properties {
     }
 
     /**
-     * Checks a world, and records its leaders and committed entries in it.
+     * Checks a cluster state, and records the leaders and committed entries in that state.
      *
-     * @param world the world after a step
+     * @param world the cluster state after a step
      * @param node the node that took the step
      * @param before that node's previous state
      * @param restarted whether the step was a restart
@@ -33,7 +36,7 @@ final class Properties {
         return broken == null ? matching(world, now) : broken;
     }
 
-    /** Election safety (Raft §5.2) and leader completeness (§5.4). */
+    /** Checks election safety (Raft §5.2) and leader completeness (§5.4). */
     private @Nullable String elected(World world, Local now) {
         if (now.role != Role.LEADER) {
             return null;
@@ -63,7 +66,7 @@ final class Properties {
         return null;
     }
 
-    /** State machine safety (Raft §5.4.3), and only entries that are durable on a quorum are committed. */
+    /** Checks state machine safety (Raft §5.4.3), and that only entries that are durable on a quorum are committed. */
     private @Nullable String committed(World world, Local before, Local now, boolean restarted) {
         String name = "n" + (now.node + 1);
         if (now.commit < before.commit && !restarted) {
@@ -112,7 +115,7 @@ final class Properties {
         return 2 * counted > voters;
     }
 
-    /** Log matching (Raft §5.3): two logs with the same term at an index are equal up to there. */
+    /** Checks log matching (Raft §5.3): two logs with the same term at an index are equal up to that index. */
     private @Nullable String matching(World world, Local now) {
         for (int number : world.nodes) {
             Local other = nodes.local(number);
@@ -132,7 +135,7 @@ final class Properties {
         return null;
     }
 
-    /** A read index includes everything that was committed when the read arrived (dissertation §6.4). */
+    /** Checks that a read index includes every entry that was committed when the read arrived (dissertation §6.4). */
     static @Nullable String read(World world, Local.Outcome outcome) {
         if (outcome.answeredRead() < 0) {
             return null;

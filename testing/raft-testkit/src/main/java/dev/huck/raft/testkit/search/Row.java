@@ -2,10 +2,13 @@ package dev.huck.raft.testkit.search;
 
 import java.util.Arrays;
 
-/** Tokens, and cached hashes of them for different orders of the nodes and ranks. */
+/**
+ * The tokens that encode a node state or a message, with their hashes cached for different permutations of the nodes
+ * and ranks.
+ */
 final class Row {
     final long[] tokens;
-    /** Rounds and streams, in order of occurrence. */
+    /** The tokens of heartbeat rounds and replication streams, in order of occurrence. */
     final long[] ranked;
 
     private long[] keys = new long[8];
@@ -19,7 +22,7 @@ final class Row {
                 .toArray();
     }
 
-    /** Returns the position of a key's hash. Keys are never 0. */
+    /** Returns the hash table slot of a key. Keys are never 0. */
     int place(long key) {
         int at = (int) (Tokens.mix(key) >>> 40) & (keys.length - 1);
         while (keys[at] != 0 && keys[at] != key) {

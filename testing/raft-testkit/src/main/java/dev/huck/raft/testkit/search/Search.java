@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explores every world that a few cores can reach within bounds, each once, in order of their distance. So the first
- * violation is found in the fewest possible steps.
+ * Explores every cluster state that a few consensus cores can reach within bounds, breadth first and each state once.
+ * So the first violation is found in the fewest possible steps.
  */
 public final class Search {
     private final Bounds bounds;
@@ -32,13 +32,14 @@ public final class Search {
     /**
      * The result of a search.
      *
-     * @param states number of worlds, counted once however their nodes are numbered
+     * @param states number of cluster states, counting states that differ only in node numbering once
      * @param transitions number of events tried
      * @param nodeStates number of states of single nodes
-     * @param depth number of events to the farthest world
+     * @param depth number of events that lead to the deepest state
      * @param complete whether everything within the bounds was explored
      * @param violation the violated invariant; null for none
-     * @param transcript the shortest sequence of events to it, one per line; empty if there is none
+     * @param transcript the shortest sequence of events that leads to the violation, one per line; empty if there is no
+     *     violation
      */
     public record Result(
             int states,
@@ -48,18 +49,13 @@ public final class Search {
             boolean complete,
             @Nullable String violation,
             List<String> transcript) {
-        /** @return one machine-readable line */
+        /** Returns the result as one machine-readable line. */
         public String line() {
             return "states=" + states + " transitions=" + transitions + " depth=" + depth + " complete="
                     + (complete ? "yes" : "no") + " violations=" + (violation == null ? 0 : 1);
         }
     }
 
-    /**
-     * Creates a search.
-     *
-     * @param bounds its bounds
-     */
     public Search(Bounds bounds) {
         this.bounds = bounds;
         this.nodes = new Nodes(bounds);
@@ -69,10 +65,9 @@ public final class Search {
     }
 
     /**
-     * Runs the search.
+     * Explores all states within the bounds, or until an invariant is violated.
      *
-     * @param progress receives the progress now and then
-     * @return the result
+     * @param progress is notified after each level of the search
      */
     public Result run(Progress progress) {
         World first = first();
@@ -111,10 +106,10 @@ public final class Search {
     @FunctionalInterface
     public interface Progress {
         /**
-         * Another level of events is complete.
+         * Called when all states at one more depth have been explored.
          *
          * @param depth number of consecutive events
-         * @param states number of worlds, counted once however their nodes are numbered
+         * @param states number of cluster states, counting states that differ only in node numbering once
          * @param transitions number of events tried
          * @param nodeStates number of states of single nodes
          */
@@ -140,7 +135,7 @@ public final class Search {
         return world;
     }
 
-    // ---- what may happen next
+    // ---- the events that may happen next
 
     private void expand(World world, int place) {
         for (int node = 0; node < world.nodes.length; node++) {
@@ -224,7 +219,7 @@ public final class Search {
         int[] messages = kind == Kind.DELIVER || kind == Kind.DELIVER_LATE ? world.without(argument) : world.messages;
         if (messages.length + outcome.sent().length + held(world, local, outcome.next()) > bounds.messages()
                 || nodes.local(outcome.next()).term > bounds.terms()) {
-            return; // Outside the bounds.
+            return; // The resulting state is outside the bounds.
         }
         World after = world.with(local.node, outcome.next(), World.joined(messages, outcome.sent()));
         if (counted != null) {
@@ -244,7 +239,7 @@ public final class Search {
         meet(after, place, step);
     }
 
-    /** Messages that wait for a write also count as in flight. */
+    /** Counts the messages that wait for a disk write, which also count as in flight. */
     private int held(World world, Local changed, int to) {
         int held = nodes.local(to).held - changed.held;
         for (int state : world.nodes) {

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Runs a search with bounds given as options, and returns the output of {@code bin/huck-search}. Only uses types of the
- * JDK, so it can be called if it was loaded by another class loader.
+ * Runs a model-checking search with bounds given as options, and returns the output of {@code bin/huck-search}. The
+ * signature uses only JDK types, so the class can be called after it was loaded by another class loader.
  */
 public final class SearchCall implements Function<String, List<String>> {
 

@@ -21,21 +21,21 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts cores and messages into {@link Tokens}, by reading all their fields with reflection. So the core needs no
- * code for this, and new fields are included automatically. The meaning of a number is recognised by its size where
- * possible, as store ids and times are chosen accordingly. For the others it is defined by the lists of field names
- * below. A missing name causes more states to be explored, never fewer.
+ * Converts consensus cores and messages into {@link Tokens} by reading all their fields with reflection, so the core
+ * needs no code for model checking and new fields are included automatically. Store ids and times are recognised by
+ * their magnitude, because the model checker chooses them from distinct ranges. The meaning of other numbers is defined
+ * by the lists of field names below. A name missing from those lists causes more states to be explored, never fewer.
  */
 final class StateReader {
-    /** Store ids are this plus the node's number, starting with 1. */
+    /** A store id is this base plus the node's number, starting with 1. */
     static final long IDS = 0x5EED_0000_0000L;
     /** The initial time. */
     static final long EPOCH = 1L << 60;
 
     /**
-     * Fields that are not part of the state: times of elections and heartbeats (which may be due at any time), times when rounds were
-     * sent (only needed for leases), allowed silences, the last published values, and values that follow from the log's
-     * entries.
+     * Fields that are not part of the state: deadlines of elections and heartbeats (which may be due at any time),
+     * times when rounds were sent (only needed for leases), grace periods, the last published values, and values
+     * derived from the log's entries.
      */
     static final Set<String> IGNORED = Set.of(
             "Follower.electionAt",
@@ -53,7 +53,10 @@ final class StateReader {
             "Raft.timeAhead",
             "Member.nodeId",
             "Member.address");
-    /** Fields that only matter locally: counters for numbering, and sums of bytes whose limits are never reached. */
+    /**
+     * Fields that distinguish the states of one node but not cluster states: counters used for numbering, and byte
+     * totals whose limits are never reached.
+     */
     static final Set<String> LOCAL = Set.of(
             "Raft.stampEnd",
             "Raft.tokens",
@@ -109,17 +112,16 @@ final class StateReader {
     private final boolean withRounds;
 
     /**
-     * Creates a reader.
-     *
      * @param jump the interval by which clocks advance, longer than an election timeout
-     * @param withRounds whether rounds matter: they are only needed for reads, changes of voters and leases
+     * @param withRounds whether heartbeat rounds are part of the state; they are only needed for reads, changes of
+     *     voters and leases
      */
     StateReader(long jump, boolean withRounds) {
         this.jump = jump;
         this.withRounds = withRounds;
     }
 
-    /** Reads objects that belong to one node. */
+    /** Converts the objects that belong to one node into tokens. */
     Tokens read(long self, long term, long now, Object... things) {
         Walk walk = new Walk(self, term, now);
         for (Object thing : things) {
@@ -160,7 +162,7 @@ final class StateReader {
         return WRITES.contains(name) ? Meaning.WRITE : Meaning.VALUE;
     }
 
-    /** A single pass. */
+    /** One traversal of an object graph, which collects its tokens. */
     private final class Walk {
         final Tokens tokens = new Tokens();
         private final Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -221,7 +223,8 @@ final class StateReader {
             } else if (isId(value)) {
                 tokens.add(Tokens.ID, 0, value - IDS);
             } else if (Math.abs(value - EPOCH) < EPOCH >> 1) {
-                // A time is in the future, now, or longer ago than an election timeout (for a hanging write, than two).
+                // A time is reduced to one of: in the future, now, or more than an election timeout ago (for a hanging
+                // write, also more than two).
                 long most = meaning == Meaning.SINCE ? 2 : 1;
                 tokens.add(Tokens.PLAIN, 0, value > now ? 9 : Math.min(most, (now - value) / jump));
             } else {
@@ -248,7 +251,7 @@ final class StateReader {
             number(Entries.type(payload), meaning);
             tokens.local(Entries.stamp(payload));
             if (Entries.type(payload) == Entries.CONFIGURATION) {
-                value(Entries.configuration(entry.index(), payload), meaning); // It contains store ids.
+                value(Entries.configuration(entry.index(), payload), meaning); // A configuration contains store ids.
             } else {
                 bytes(payload, 17, meaning);
             }
@@ -333,7 +336,7 @@ final class StateReader {
                 throw new AssertionError("the search can't read a " + type.getName());
             }
             if (!type.isRecord() && !seen.add(object)) {
-                return; // It was already read at its first occurrence.
+                return; // The object was already read at its first occurrence.
             }
             long outerPeer = peer;
             if (type.getSimpleName().equals("Progress")) {

@@ -1,29 +1,29 @@
 package dev.huck.raft.testkit.search;
 
 /**
- * A possible next event at a node.
+ * A possible next event at a node in the model checker.
  *
  * @param kind the kind of event
  * @param node the node, from 0
- * @param argument the message's number, or which proposal, read or change it is
+ * @param argument the number of the message, proposal, read or changed node
  */
 record Step(Kind kind, int node, int argument) {
     enum Kind {
         /** A message arrives. */
         DELIVER,
-        /** A message arrives after nothing has happened at its receiver for longer than an election timeout. */
+        /** A message arrives after its receiver has been idle for longer than an election timeout. */
         DELIVER_LATE,
-        /** A message arrives and stays in flight, as it will be delivered again. */
+        /** A message arrives and stays in flight, so that it is delivered again. */
         REPEAT,
         /** A message is lost. */
         LOSE,
-        /** An election timeout passes: the node campaigns, or steps down if it leads and has lost its quorum. */
+        /** An election timeout passes: the node campaigns, or steps down if it is a leader without a quorum. */
         TIMEOUT,
         /** A leader's heartbeat is due. */
         BEAT,
-        /** The oldest write is durable. */
+        /** The oldest pending disk write becomes durable. */
         WRITTEN,
-        /** The oldest piece of a received snapshot is stored. */
+        /** The oldest pending chunk of a received snapshot is stored. */
         STORED,
         /** The node crashes and restarts from its durable data. */
         RESTART,
@@ -36,7 +36,7 @@ record Step(Kind kind, int node, int argument) {
         private static final Kind[] ALL = values();
     }
 
-    @SuppressWarnings("EnumOrdinal") // never used outside of this run
+    @SuppressWarnings("EnumOrdinal") // the ordinal is never stored outside this run
     long code() {
         return ((long) kind.ordinal() << 40) | ((long) node << 32) | argument;
     }

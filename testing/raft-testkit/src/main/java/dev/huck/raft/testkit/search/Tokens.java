@@ -3,23 +3,27 @@ package dev.huck.raft.testkit.search;
 import java.util.Arrays;
 
 /**
- * A state as a sequence of numbers. Each has a kind that determines which changes leave the state equivalent: store ids
- * can be exchanged, for rounds and streams only the order matters, and some numbers only matter locally.
+ * Encodes a state as a sequence of numbers (tokens). Each token has a kind that determines which changes leave the
+ * state equivalent: store ids can be permuted, for heartbeat rounds and replication streams only the order matters, and
+ * some numbers only matter within one node.
  */
 final class Tokens {
-    /** A plain value. */
+    /** Token kind: a plain value. */
     static final int PLAIN = 0;
-    /** A store id, as the node's number. */
+    /** Token kind: a store id, encoded as the node's number. */
     static final int ID = 1;
-    /** A round of a term's leader. */
+    /** Token kind: a heartbeat round of a term's leader. */
     static final int ROUND = 2;
-    /** A stream to a peer; includes the term. */
+    /** Token kind: the number of a replication stream to a peer, which includes the term. */
     static final int STREAM = 3;
-    /** The number of following parts, one per store, in any order. */
+    /** Token kind: the number of per-node parts that follow, in any order. */
     static final int PARTS = 4;
-    /** The beginning of a part: its store, and its number of tokens. */
+    /** Token kind: the header of a per-node part, with the node and the part's number of tokens. */
     static final int PART = 5;
-    /** The number of a write: only the order within a node matters. Replaced when a row is finished. */
+    /**
+     * Token kind: the sequence number of a disk write. Only the order within a node matters, so the number is replaced
+     * by its rank when the row is finished.
+     */
     static final int WRITE = 6;
 
     private static final int VALUE_BITS = 44;
@@ -36,7 +40,7 @@ final class Tokens {
         return (int) (token >>> 60);
     }
 
-    /** The store of a part, the term of a round, or the peer of a stream. */
+    /** Returns the node of a part, the term of a round, or the peer of a stream. */
     static int about(long token) {
         return (int) (token >>> VALUE_BITS) & 0xFFFF;
     }
@@ -46,7 +50,7 @@ final class Tokens {
     }
 
     private static long token(int kind, long about, long value) {
-        // Longer values are represented by a hash.
+        // A value that does not fit into a token is represented by its hash.
         long kept = (value & ~VALUE_MASK) == 0 ? value : mix(value) >>> (64 - VALUE_BITS);
         return ((long) kind << 60) | ((about & 0xFFFF) << VALUE_BITS) | kept;
     }
@@ -59,7 +63,7 @@ final class Tokens {
         return size++;
     }
 
-    /** Distinguishes states of the node, but not worlds. */
+    /** Adds a value that distinguishes states of one node, but not cluster states. */
     void local(long value) {
         first = mix(first ^ value);
         second = mix(second + 31 * value);
@@ -78,7 +82,7 @@ final class Tokens {
         row[part] = (row[part] & ~VALUE_MASK) | length;
     }
 
-    /** Finishes the row. */
+    /** Replaces the sequence numbers of writes by their ranks, and returns the tokens. */
     long[] finish() {
         Arrays.sort(writes, 0, writeCount);
         int distinct = 0;
@@ -96,7 +100,7 @@ final class Tokens {
         return Arrays.copyOf(row, size);
     }
 
-    /** Identifies this row, including local values; only valid after {@link #finish}. */
+    /** Returns a 128-bit hash of the tokens and the node-local values; only valid after {@link #finish}. */
     Identity identity() {
         return new Identity(first, second);
     }

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Describes a sequence of events for people. */
+/** Formats the sequence of events that leads to a violation as readable text. */
 final class Transcript {
     private final Describe describe = new Describe(Nodes::name);
     private final Nodes nodes;

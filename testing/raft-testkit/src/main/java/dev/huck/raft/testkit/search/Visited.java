@@ -2,14 +2,17 @@ package dev.huck.raft.testkit.search;
 
 import java.util.Arrays;
 
-/** All visited worlds by number, and how each was first reached. */
+/** The hashes of all visited cluster states, and the step by which each state was first reached. */
 final class Visited {
     private long[] table = new long[1 << 16];
     private int[] parents = new int[1 << 12];
     private long[] steps = new long[1 << 12];
     private int size;
 
-    /** Adds a world; returns false if it is known. Its position is the previous {@link #size}. */
+    /**
+     * Adds a cluster state's hash; returns false if the state was visited before. A new state's index is the previous
+     * {@link #size}.
+     */
     boolean add(long number, int parent, long step) {
         long key = number == 0 ? 1 : number;
         if (2L * size >= table.length) {

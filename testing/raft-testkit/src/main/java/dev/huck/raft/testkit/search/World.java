@@ -3,13 +3,13 @@ package dev.huck.raft.testkit.search;
 import java.util.Arrays;
 
 /**
- * All nodes, the messages in flight, how much of each bound was used, and global facts: who led which term, and what
- * was committed.
+ * One state of the whole cluster in the model checker: all nodes, the messages in flight, how much of each bound was
+ * used, which node led each term, and which entries were committed.
  */
 final class World {
     /** The number of each node's state. */
     final int[] nodes;
-    /** Numbers of messages, ascending and unique. */
+    /** The numbers of the messages in flight, ascending and unique. */
     final int[] messages;
     /** The number of events of each limited kind, four bits each. */
     int used;
@@ -47,7 +47,7 @@ final class World {
         used += 1 << counted.shift;
     }
 
-    /** Kinds of events with a limited number. */
+    /** The kinds of events whose number is bounded in a search. */
     enum Counted {
         ENTRIES(0),
         CRASHES(4),
@@ -88,7 +88,7 @@ final class World {
         return left;
     }
 
-    /** Merges both without duplicates, as repeated delivery is a separate event. */
+    /** Merges two sets of messages without duplicates, because repeated delivery is a separate event. */
     static int[] joined(int[] some, int[] more) {
         if (more.length == 0) {
             return some;

@@ -1,2 +1,2 @@
-/** Model checking: explores all orders of events of a few cores within bounds, each state once. */
+/** Model checking: explores all orders of events in a few consensus cores within bounds, visiting each state once. */
 package dev.huck.raft.testkit.search;

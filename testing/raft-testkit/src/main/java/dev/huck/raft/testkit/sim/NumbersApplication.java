@@ -18,7 +18,10 @@ import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The simulator's own application: a {@link SimMachine}, and clients whose every answer is checked. */
+/**
+ * The simulator's default application: a {@link SimMachine} of integer registers, and clients whose every reply is
+ * checked.
+ */
 final class NumbersApplication implements Application {
     private final AppliedHistory applied;
     private final Workload workload;

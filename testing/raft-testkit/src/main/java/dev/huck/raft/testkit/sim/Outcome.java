@@ -3,7 +3,7 @@ package dev.huck.raft.testkit.sim;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The outcome of a run.
+ * The result and the statistics of one simulation run.
  *
  * @param violation the first violated invariant; null for none
  * @param events number of events

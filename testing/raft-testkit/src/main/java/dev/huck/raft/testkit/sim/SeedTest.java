@@ -8,12 +8,13 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes a run, given in the format of {@link RunSpec#toString}, and returns the violated invariant, followed by the
- * faults that occurred. Only uses types of the JDK, so it can be called if it was loaded by another class loader.
+ * Executes a simulation run, given in the format of {@link RunSpec#toString}, and returns the violated invariant,
+ * followed by the faults that occurred. The signature uses only JDK types, so the class can be called after it was
+ * loaded by another class loader.
  */
 public final class SeedTest implements BiFunction<String, @Nullable Consumer<String>, List<String>> {
 
-    /** The first element of the result: the violated invariant, or empty. */
+    /** The first element of the result is the violated invariant, or an empty string if there is none. */
     @Override
     public List<String> apply(String spec, @Nullable Consumer<String> trace) {
         Simulation simulation = new Simulation(RunSpec.parse(spec), trace);

@@ -13,8 +13,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Minimises a failing run: removes kinds of faults, then time, then single faults, as long as the run still fails. Any
- * failure counts, as the smallest failing run is the easiest to understand.
+ * Minimises a failing simulation run: removes kinds of faults, then shortens the run, then removes single faults, as
+ * long as the run still fails. Any violation counts as failing, because the smallest failing run is the easiest to
+ * understand.
  */
 public final class Shrinker {
     private static final long MILLI = 1_000_000L;
@@ -26,7 +27,7 @@ public final class Shrinker {
     private List<String> answer;
 
     /**
-     * Creates a shrinker.
+     * Executes the failing run once, to confirm that it fails.
      *
      * @param failing the failing run
      * @param runner executes a run and returns the same as {@link SeedTest#apply}
@@ -43,11 +44,7 @@ public final class Shrinker {
         }
     }
 
-    /**
-     * Minimises the run.
-     *
-     * @return the smallest run found that fails
-     */
+    /** Returns the smallest variant of the run that was found to fail. */
     public RunSpec shrink() {
         kinds();
         time();
@@ -56,12 +53,12 @@ public final class Shrinker {
         return best;
     }
 
-    /** @return the invariant that the smallest run violates */
+    /** Returns the invariant that the smallest run violates. */
     public String violation() {
         return answer.get(0);
     }
 
-    /** @return the number of runs that were needed */
+    /** Returns the number of runs that shrinking has needed. */
     public int runs() {
         return runs;
     }
@@ -78,7 +75,7 @@ public final class Shrinker {
         return true;
     }
 
-    /** Removes all kinds at once, then one after the other. */
+    /** Tries to remove all kinds of faults at once, then one kind after the other. */
     private void kinds() {
         if (best.faults().isEmpty() || improves(best.withFaults(Set.of()))) {
             return;
@@ -90,7 +87,7 @@ public final class Shrinker {
         }
     }
 
-    /** Halves the time, then removes a quarter of it, until the run no longer fails. */
+    /** Halves the duration of the faults, then shortens it by quarters, as long as the run still fails. */
     private void time() {
         long millis = best.millis();
         if (millis == 0) {

@@ -24,24 +24,36 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A run: a cluster forms, works while faults occur, is healed, and must then agree and answer within a time limit. */
+/**
+ * One simulation run: a cluster bootstraps, serves clients while faults occur, is healed, and must then converge and
+ * answer within a time limit.
+ */
 public final class Simulation {
     private static final long MILLI = 1_000_000L;
-    /** By then, requests of clients that have disconnected have timed out. */
+    /** After this time, the requests of clients that have disconnected have timed out. */
     private static final long LONG_UP = 2_500 * MILLI;
 
     private static final long FORMATION = 30_000 * MILLI;
-    /** Ten times the nodes' default maximum election timeout. Frames take at most a tenth of the minimum. */
+    /**
+     * Ten times the nodes' default maximum election timeout. A frame takes at most a tenth of the minimum election
+     * timeout.
+     */
     private static final long TEN_ELECTIONS = 12_000 * MILLI;
-    /** A little more than ten maximum election timeouts. The time for transferring the largest snapshot is added. */
+    /**
+     * The time allowed for convergence: a little more than ten maximum election timeouts. The time for transferring the
+     * largest snapshot is added.
+     */
     private static final long CONVERGENCE = 15_000 * MILLI;
-    /** The maximum election timeout. After this time, earlier elections have no effect any more. */
+    /** The maximum election timeout. After this time, earlier elections have no more effects. */
     private static final long ELECTION = 1_200 * MILLI;
-    /** How long a minority is disconnected, and how long it is observed after it has returned. */
+    /**
+     * How long a minority is disconnected and, in the next constant, how long the cluster is observed after the
+     * minority has returned.
+     */
     private static final long AWAY = 3 * ELECTION;
 
     private static final long BACK = 2 * ELECTION;
-    /** Many times as many as the busiest run needs. */
+    /** The limit of events in a run, many times more than the busiest run needs. */
     private static final long MOST_EVENTS = 2_000_000;
 
     private final SimWorld world;
@@ -52,16 +64,15 @@ public final class Simulation {
     private final Operator operator;
     private final Faults faults;
     private final long chaosNanos;
-    /** Whether only a quorum was healed. */
+    /** Whether only a bare quorum was healed at the end of the faults. */
     private boolean isCore;
 
-    /** Whether the operator is still active. */
+    /** Whether the simulated operator still repairs the membership. */
     private boolean tidies = true;
 
     /**
-     * Creates a run.
+     * Sets up the run that a specification describes.
      *
-     * @param spec the run
      * @param trace receives a readable transcript; null for none
      */
     public Simulation(RunSpec spec, @Nullable Consumer<String> trace) {
@@ -117,11 +128,7 @@ public final class Simulation {
         return profile.happened();
     }
 
-    /**
-     * Executes the run.
-     *
-     * @return the outcome
-     */
+    /** Executes the run to its end or to the first violation. */
     public Outcome run() {
         if (world.isTraced()) {
             world.trace(-1, profile.toString());
@@ -130,7 +137,7 @@ public final class Simulation {
         if (reaches(this::isFormed, FORMATION)) {
             world.trace(-1, "the cluster has formed");
             chaos();
-        } // If not, load and faults have prevented new nodes from catching up; it has to form without them.
+        } // If the cluster has not bootstrapped by now, load and faults have kept new nodes from catching up; it must bootstrap after healing.
         if (world.violation() == null) {
             heal();
         }
@@ -138,7 +145,7 @@ public final class Simulation {
                 && settles()) {
             long settledAt = world.now();
             application.judge();
-            if (world.violation() == null && !isCore) { // A bare quorum can't do without any node.
+            if (world.violation() == null && !isCore) { // A bare quorum needs all its nodes, so no minority can be disconnected from it.
                 missAMinority();
                 reaches(() -> world.now() > settledAt + LONG_UP, LONG_UP);
                 cluster.allIsAnswered();
@@ -163,7 +170,7 @@ public final class Simulation {
                 && profile.durability != Durability.HIGH
                 && profile.rate(FaultKind.RACK_CUT) > 0
                 && cluster.health().isWhole()
-                && !cluster.corruption().isSomewhere() // The others could only get their lost data from that node.
+                && !cluster.corruption().isSomewhere() // The other nodes might have to fetch their lost data from the corrupted node.
                 && application.expectsLoss()) {
             profile.happened(FaultKind.RACK_CUT);
             cluster.cutRack();
@@ -228,8 +235,8 @@ public final class Simulation {
 
     private boolean settles() {
         long within = CONVERGENCE + cluster.health().snapshotNanos();
-        // Many nodes can take most of that time to single out a wrong machine. Once it is emptied, the time starts
-        // again.
+        // A large cluster can take most of that time to identify a corrupted state machine. Once that node is wiped,
+        // the time limit starts again.
         return reaches(this::isSettled, within)
                 || runUntil(
                         this::isSettled,
@@ -251,7 +258,7 @@ public final class Simulation {
         return false;
     }
 
-    /** Continues until a condition holds; returns false if the time is up or an invariant is violated. */
+    /** Runs events until a condition holds; returns false if the time is up or an invariant is violated. */
     private boolean reaches(BooleanSupplier reached, long within) {
         long end = world.now() + within;
         int countdown = 0;

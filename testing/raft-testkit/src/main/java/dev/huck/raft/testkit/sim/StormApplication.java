@@ -26,7 +26,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** A user's machine and clients that send the user's commands. Replicas are compared with each other. */
+/**
+ * The application of a {@code Storm} test: a user's state machine, and clients that send the user's commands. The
+ * replicas are compared with each other.
+ */
 final class StormApplication implements Application {
     private final StormRun storm;
     private final ReplicaAgreement agreement;
@@ -59,14 +62,14 @@ final class StormApplication implements Application {
         }
     }
 
-    /** The simulator's own lists, whose history is checked as well. */
+    /** Creates the simulator's own application of append-only lists, whose client history is checked as well. */
     static StormApplication ofLists(SimWorld world, Profile profile, List<SimHost> hosts) {
         ListHistory history = new ListHistory(world::violated, profile.promised(profile.consistency));
         StormRun lists = new StormRun(ListMachine::new, ListMachine::command, 64, true);
         return new StormApplication(lists, world, profile, hosts, history, history::judge);
     }
 
-    /** The simulator's own queues, in which time matters and clients wait. */
+    /** Creates the simulator's own application of queues, which have expiring elements and blocking commands. */
     static StormApplication ofQueues(SimWorld world, Profile profile, List<SimHost> hosts) {
         QueueHistory history =
                 new QueueHistory(world::violated, profile.promised(profile.consistency) != Consistency.LOW);
@@ -74,7 +77,7 @@ final class StormApplication implements Application {
         return new StormApplication(queues, world, profile, hosts, history, () -> history.judge(left(hosts)));
     }
 
-    /** What is left in the queues, where all is applied. */
+    /** Returns the elements left in the queues of the replica that has applied the most commands. */
     private static Set<String> left(List<SimHost> hosts) {
         long newest = -1;
         Set<String> left = Set.of();
@@ -130,7 +133,10 @@ final class StormApplication implements Application {
                 : programs.get(one - clients.size()).hangUp(random);
     }
 
-    /** All running nodes have applied everything, so their states must be equal. Clients leave, also those that wait. */
+    /**
+     * Disconnects all clients, including blocked ones, and compares the replicas. All running nodes have applied the
+     * whole log, so their states must be equal.
+     */
     @Override
     public void judge() {
         clients.forEach(StormClient::hangUp);
@@ -148,7 +154,7 @@ final class StormApplication implements Application {
         judge.run();
     }
 
-    /** Replicas would be compared with lost data. */
+    /** Returns false, because replicas would later be compared with the results of lost entries. */
     @Override
     public boolean expectsLoss() {
         return false;

@@ -13,11 +13,11 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated cluster with a user's machine.
+ * The setup of a simulated cluster that runs a user's state machine.
  *
- * @param machines creates machines
+ * @param machines creates empty state machines
  * @param commands creates a client's next command, using only the given random numbers; null for no such clients
- * @param programs creates clients that decide for themselves, in the same way
+ * @param programs creates stateful client programs, also using only the given random numbers
  * @param stateEvery number of commands between comparisons of states; 0 to compare only at the end
  * @param comparesStates whether states are compared at all
  */
@@ -28,7 +28,7 @@ public record StormRun(
         int stateEvery,
         boolean comparesStates) {
 
-    /** A run without programs. */
+    /** Creates a setup without client programs. */
     StormRun(
             Supplier<? extends Machine> machines,
             Function<? super RandomGenerator, Command> commands,
@@ -38,11 +38,9 @@ public record StormRun(
     }
 
     /**
-     * Runs it.
+     * Runs one simulation with this setup.
      *
-     * @param spec the run
      * @param trace receives a readable transcript; null for none
-     * @return the outcome
      */
     public Outcome run(RunSpec spec, @Nullable Consumer<String> trace) {
         return new Simulation(

@@ -1,2 +1,5 @@
-/** One run of a simulated cluster: it forms, works while things break, is healed, and must then agree and answer. */
+/**
+ * One run of a simulated cluster: it bootstraps, serves clients while faults occur, is healed, and must then converge
+ * and answer.
+ */
 package dev.huck.raft.testkit.sim;

@@ -7,7 +7,7 @@ import dev.huck.raft.api.spi.Transport;
 import java.util.Collection;
 import java.util.List;
 
-/** A solo node has no peers, and only clients in its own process. */
+/** A transport that does nothing, because a solo node has no peers, and its clients are in the same process. */
 final class NoTransport implements Transport {
     @Override
     public String address() {

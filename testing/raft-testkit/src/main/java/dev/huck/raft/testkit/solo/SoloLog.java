@@ -24,7 +24,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** A log of one node, in memory, that commits whatever is submitted: all that another engine has to implement. */
+/**
+ * An in-memory log of a single node that commits every submitted command at once. It shows the minimum that another
+ * consensus engine has to implement.
+ */
 final class SoloLog implements Replicator, Cluster {
     private final List<LogEntry> entries = new ArrayList<>();
     private final Environment environment;

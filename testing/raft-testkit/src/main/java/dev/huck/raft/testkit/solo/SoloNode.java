@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A single node with an in-memory log and without consensus. To clients it behaves like a cluster, but there are no
- * elections to wait for. For tests of a machine's commands. It also shows how little another consensus engine has to
- * implement.
+ * A single node with an in-memory log and without consensus, for tests of a state machine's commands. To clients it
+ * behaves like a cluster, but there are no elections to wait for. It also shows how little another consensus engine has
+ * to implement.
  */
 public final class SoloNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SoloNode.class);
@@ -33,7 +33,7 @@ public final class SoloNode implements AutoCloseable {
      * Opens a node.
      *
      * @param directory an empty directory, for snapshots
-     * @param machines creates empty machines
+     * @param machines creates empty state machines
      * @throws IOException if the directory can't be used
      */
     public SoloNode(Path directory, Supplier<? extends Machine> machines) throws IOException {
@@ -60,7 +60,9 @@ public final class SoloNode implements AutoCloseable {
         }
     }
 
-    /** @return a new client */
+    /**
+     * @return a new in-process client of this node
+     */
     public Client client() {
         return clients.client();
     }

@@ -1,2 +1,2 @@
-/** A node without consensus, for tests of a machine's commands. */
+/** A node without consensus, for tests of a state machine's commands. */
 package dev.huck.raft.testkit.solo;

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * bytes, commands that no node can apply, and exceptions other than {@link dev.huck.raft.api.CommandException}.
  *
  * <p>All nodes share one JVM, so differences between JVMs are not found: the order of {@code Set.of} and
- * {@code Map.of}, the default locale, time zone and character set, system properties. A real cluster detects these,
- * because it compares its nodes while it runs.
+ * {@code Map.of}, the default locale, time zone and character set, system properties. A real cluster detects these
+ * differences, because it compares its nodes while it runs.
  *
  * <pre>{@code
  * @Test
@@ -35,19 +35,19 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>A run depends only on its seed, if the machine and the commands are deterministic. A failure names its seed, and
- * {@link #replay} repeats that run. Immutable; all methods except {@code run} and {@code replay} return a modified
- * copy.
+ * <p>A run depends only on its seed, if the state machine and the commands are deterministic. A failure names its seed,
+ * and {@link #replay} repeats that run. This class is immutable; all methods except {@code run} and {@code replay}
+ * return a modified copy.
  *
  * <p><b>Threading.</b> Everything runs on the calling thread, in virtual time: twenty simulated seconds take a tenth of
  * a second.
  */
 public final class Storm {
     private final Supplier<? extends Machine> machines;
-    /** Null if only programs send commands. */
+    /** The generator of the clients' commands; null if only programs send commands. */
     private final @Nullable Function<? super RandomGenerator, Command> commands;
 
-    /** Null if there are none. */
+    /** The factory of the client programs; null if there are no programs. */
     private final @Nullable Function<? super RandomGenerator, ? extends List<? extends StormProgram>> programs;
 
     private final long first;
@@ -76,9 +76,9 @@ public final class Storm {
     }
 
     /**
-     * Creates a storm for a machine.
+     * Creates a storm, which is a simulation test with injected faults, for a state machine.
      *
-     * @param machines creates an empty machine
+     * @param machines creates an empty state machine
      * @return the storm; {@link #commands} or {@link #programs} must also be called
      */
     public static Storm of(Supplier<? extends Machine> machines) {
@@ -96,9 +96,9 @@ public final class Storm {
     }
 
     /**
-     * Adds clients that decide by what they are told, such as owners of locks.
+     * Adds client programs that choose their next command from earlier replies, such as owners of locks.
      *
-     * @param make creates all of them for one run; must use only the given random generator
+     * @param make creates all programs for one run; must use only the given random generator
      * @return the storm
      */
     public Storm programs(Function<? super RandomGenerator, ? extends List<? extends StormProgram>> make) {
@@ -137,8 +137,8 @@ public final class Storm {
     }
 
     /**
-     * Compares only results, not states. For machines whose snapshots of equal states may differ, for example in the
-     * order of a hash table.
+     * Compares only results, not states. Use this for state machines whose snapshots of equal states may differ, for
+     * example in the order of a hash table.
      *
      * @return the storm
      */
@@ -149,7 +149,7 @@ public final class Storm {
     /**
      * Excludes some kinds of faults.
      *
-     * @param kinds their names; {@code bin/huck-sim --help} lists them
+     * @param kinds the names of the kinds of faults; {@code bin/huck-sim --help} lists them
      * @return the storm
      */
     public Storm without(String... kinds) {
@@ -161,9 +161,9 @@ public final class Storm {
     }
 
     /**
-     * Excludes all other kinds of faults.
+     * Injects only the given kinds of faults.
      *
-     * @param kinds as for {@link #without}
+     * @param kinds the names of the kinds of faults, as for {@link #without}
      * @return the storm
      */
     public Storm only(String... kinds) {
@@ -195,7 +195,7 @@ public final class Storm {
      * Runs one seed and reports every event.
      *
      * @param seed the seed
-     * @param transcript takes one line per event
+     * @param transcript receives one line per event
      */
     public void replay(long seed, Consumer<String> transcript) {
         run(seed, transcript);

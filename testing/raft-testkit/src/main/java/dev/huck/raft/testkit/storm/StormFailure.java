@@ -1,6 +1,9 @@
 package dev.huck.raft.testkit.storm;
 
-/** A {@link Storm} has found a bug. The message describes it, with the log index, and says how to repeat the run. */
+/**
+ * Thrown when a {@link Storm} has found a bug. The message describes the bug, with the log index, and says how to
+ * repeat the run.
+ */
 @SuppressWarnings("serial")
 public final class StormFailure extends AssertionError {
     private final long seed;

@@ -8,19 +8,19 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Has taken a client's connection over: greets the client, then sends back what it receives. */
+/** A byte handler that has taken over a client's connection: it greets the client, then echoes all received bytes. */
 final class Echo implements ByteHandler {
     static final String GREETING = "welcome";
 
     final ByteConnection connection;
     final AtomicInteger closed = new AtomicInteger();
-    /** How often the client has caught up with what was written. */
+    /** How often the transport has reported that the connection is writable again. */
     final AtomicInteger writable = new AtomicInteger();
 
     private final Station.Guest guest;
     private final AtomicBoolean busy = new AtomicBoolean();
 
-    /** Creates the new side of a guest's connection. */
+    /** Takes over the connection of a session, and sends the greeting. */
     Echo(ByteConnection connection, Station.Guest guest) {
         this.connection = connection;
         this.guest = guest;

@@ -13,8 +13,8 @@ public interface ProtocolClient extends AutoCloseable {
     /**
      * Sends commands as a pipeline, without waiting for replies.
      *
-     * @param commands in order
-     * @throws IOException if they can't be sent
+     * @param commands the commands, in order
+     * @throws IOException if the commands can't be sent
      */
     void send(List<Command> commands) throws IOException;
 
@@ -27,9 +27,9 @@ public interface ProtocolClient extends AutoCloseable {
     Result receive() throws IOException;
 
     /**
-     * The connection's socket, to exchange bytes once something else than the transport's own protocol has taken it over.
+     * Returns the connection's socket, to exchange raw bytes after another protocol has taken over the connection.
      *
-     * @return the socket; empty by default, which skips the tests of that
+     * @return the socket; empty by default, which skips the tests of connection takeover
      */
     default Optional<Socket> socket() {
         return Optional.empty();
@@ -38,7 +38,7 @@ public interface ProtocolClient extends AutoCloseable {
     /**
      * Closes the connection.
      *
-     * @throws IOException if that fails
+     * @throws IOException if the connection can't be closed
      */
     @Override
     void close() throws IOException;

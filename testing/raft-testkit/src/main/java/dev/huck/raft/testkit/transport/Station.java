@@ -25,7 +25,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A transport with a fake engine that records frames and answers each command with its first argument. */
+/**
+ * A fake engine behind the transport under test. It records received frames, and answers each command with its first
+ * argument.
+ */
 final class Station implements Gateway, AutoCloseable {
     final BlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
     final List<Guest> guests = new CopyOnWriteArrayList<>();
@@ -65,7 +68,7 @@ final class Station implements Gateway, AutoCloseable {
         transport.close();
     }
 
-    /** A client of the node for a connection that does not speak the transport's own protocol. */
+    /** A fake in-process client of the node, for a connection that another protocol has taken over. */
     static final class Agent implements Client {
         final AtomicInteger closed = new AtomicInteger();
 
@@ -90,10 +93,10 @@ final class Station implements Gateway, AutoCloseable {
         }
     }
 
-    /** A client's session. */
+    /** A fake handler of one client's connection, which records its commands. */
     static final class Guest implements Session {
         private final Supplier<Client> client;
-        /** The command after which the connection belongs to an {@link Echo}. */
+        /** The command after which an {@link Echo} takes over the connection. */
         static final String LEAVE = "leave";
 
         final ClientConnection connection;
@@ -101,12 +104,15 @@ final class Station implements Gateway, AutoCloseable {
         final List<String> commands = new CopyOnWriteArrayList<>();
 
         final AtomicInteger closed = new AtomicInteger();
-        /** Violations of the contract. */
+        /** The violations of the transport contract that this session has observed. */
         final List<String> wrongs = new CopyOnWriteArrayList<>();
         /** Whether to stop reading after each batch. */
         volatile boolean full;
 
-        /** What has taken the connection over after the command {@link #LEAVE}; null if the transport can't do that. */
+        /**
+         * The handler that has taken over the connection after the command {@link #LEAVE}; null if the transport does
+         * not support takeover.
+         */
         final CompletableFuture<@Nullable Echo> successor = new CompletableFuture<>();
 
         private final AtomicBoolean busy = new AtomicBoolean();
@@ -130,7 +136,7 @@ final class Station implements Gateway, AutoCloseable {
         public void submit(Command command) {
             alone(() -> {
                 if (command.name().equals(LEAVE)) {
-                    connection.setReading(false); // what follows is not for this session
+                    connection.setReading(false); // the following bytes are not for this session
                     leaves = true;
                     return;
                 }
@@ -157,7 +163,7 @@ final class Station implements Gateway, AutoCloseable {
                 connection.flush();
                 if (leaves) {
                     leaves = false;
-                    new Thread(this::leave, "guest-leaves").start(); // an engine has threads of its own
+                    new Thread(this::leave, "guest-leaves").start(); // a real engine calls from its own threads too
                 }
             });
         }

@@ -50,25 +50,28 @@ public abstract class TransportContract {
     private static final long PATIENCE = TimeUnit.SECONDS.toNanos(30);
     private static final int MIB = 1 << 20;
 
-    /** Sent with the command after which it is for somebody else. It contains what could be commands. */
+    /**
+     * Bytes that the client sends directly after the takeover command. They look like commands, but belong to the new
+     * handler.
+     */
     private static final byte[] TYPED_AHEAD = "say a\r\nsay b\r\n".getBytes(US_ASCII);
 
-    /** For subclasses. */
+    /** Lets a transport's test class inherit the contract tests. */
     protected TransportContract() {}
 
     /**
-     * The transport under test.
+     * Returns the provider of the transport under test.
      *
-     * @return the provider that opens it
+     * @return the provider that opens the transport
      */
     protected abstract TransportProvider provider();
 
     /**
-     * Connects a client.
+     * Override this to connect a client that speaks the transport's protocol.
      *
      * @param address the transport's address
      * @return the client; empty by default
-     * @throws IOException if it can't connect
+     * @throws IOException if the client can't connect
      */
     protected Optional<ProtocolClient> client(String address) throws IOException {
         return Optional.empty();
@@ -98,7 +101,7 @@ public abstract class TransportContract {
         }
     }
 
-    /** Content that identifies the frame and shows whether any byte is missing. */
+    /** Creates a frame whose content identifies it and reveals any missing byte. */
     private static byte[] frame(int number, int length) {
         byte[] frame = new byte[length];
         for (int i = 0; i < length; i++) {
@@ -151,7 +154,7 @@ public abstract class TransportContract {
                 Station to = open().start()) {
             int number = 0;
             for (Lane lane : Lane.values()) {
-                // The last one is longer than some lanes' limit, but an empty lane must take it.
+                // The last frame is longer than some lanes' limit, but an empty lane must accept it.
                 for (int length : new int[] {1, 100, 70_000, MIB, MIB + 16 * MIB}) {
                     byte[] frame = frame(++number, length);
                     deliver(from, to, lane, frame);
@@ -178,7 +181,7 @@ public abstract class TransportContract {
                 return Arrays.equals(frame, poll(to));
             });
             assertEquals(
-                    frame.length, parts.stream().mapToInt(ByteBuffer::remaining).sum(), "the parts are others', too");
+                    frame.length, parts.stream().mapToInt(ByteBuffer::remaining).sum(), "the positions of the caller's buffers must not change");
         }
     }
 
@@ -200,7 +203,7 @@ public abstract class TransportContract {
             for (Thread thread : threads) {
                 thread.join();
             }
-            until("one of them arrives", () -> to.frames.stream().anyMatch(frame -> frame.length >= 100));
+            until("one of the frames arrives", () -> to.frames.stream().anyMatch(frame -> frame.length >= 100));
             int count = 0;
             for (byte[] next = poll(to); next != null; next = poll(to)) {
                 int number = (next.length - 100) / 50;
@@ -239,7 +242,7 @@ public abstract class TransportContract {
     public void whatIsUrgentOvertakesASnapshot() throws IOException {
         try (Station from = open().start();
                 Station to = open()) {
-            // The peer does not read yet, so everything but the beginning has to wait.
+            // The peer does not read yet, so all but the first frames are queued.
             for (int i = 0; i < 15; i++) {
                 from.transport.send(to.transport.address(), Lane.SNAPSHOT, new byte[MIB]);
             }
@@ -312,7 +315,7 @@ public abstract class TransportContract {
         }
     }
 
-    /** A test with a client. */
+    /** The body of a test that uses a connected client. */
     private interface Visit {
         void run(Station station, ProtocolClient client) throws IOException;
     }
@@ -377,7 +380,7 @@ public abstract class TransportContract {
         });
     }
 
-    /** Waits briefly and returns whether something happened that must not. */
+    /** Waits briefly, and returns whether a forbidden condition has become true. */
     private static boolean comes(BooleanSupplier happened) {
         long began = System.nanoTime();
         while (!happened.getAsBoolean() && System.nanoTime() - began < TimeUnit.MILLISECONDS.toNanos(200)) {
@@ -395,7 +398,7 @@ public abstract class TransportContract {
             assertEquals(0, guest.closed.get());
             client.close();
             until("the engine is notified that the client has disconnected", () -> guest.closed.get() > 0);
-            assertFalse(comes(() -> guest.closed.get() > 1), "it was notified twice");
+            assertFalse(comes(() -> guest.closed.get() > 1), "the engine was notified twice");
         });
     }
 
@@ -414,7 +417,7 @@ public abstract class TransportContract {
         });
     }
 
-    /** A test with a client whose connection was taken over. */
+    /** The body of a test that uses a client whose connection was taken over. */
     private interface TakeOver {
         void run(Station station, Echo echo, Socket socket) throws IOException;
     }
@@ -455,11 +458,11 @@ public abstract class TransportContract {
             assertSame(echo.connection.client(), echo.connection.client(), "a connection has one client of the node");
             assertEquals(0, echo.closed.get());
             socket.close();
-            until("its handler is told", () -> echo.closed.get() > 0);
+            until("the handler is notified of the close", () -> echo.closed.get() > 0);
             until(
                     "the client of the node is closed",
                     () -> station.agents.get(0).closed.get() > 0);
-            assertFalse(comes(() -> echo.closed.get() > 1), "its handler was told twice");
+            assertFalse(comes(() -> echo.closed.get() > 1), "the handler was notified twice");
         });
     }
 
@@ -467,12 +470,12 @@ public abstract class TransportContract {
     public void whoTakesAConnectionOverSeesWhetherItsClientReads() throws IOException {
         takeOver("isWritable", (station, echo, socket) -> {
             assertTrue(echo.connection.isWritable());
-            int length = 32 * MIB; // more than a system keeps for a client
+            int length = 32 * MIB; // more than the operating system buffers for a client
             echo.connection.write(ByteBuffer.allocate(length));
             assertFalse(echo.connection.isWritable());
             assertFalse(comes(() -> echo.writable.get() > 0), "nothing was read yet");
             read(socket, length);
-            until("the handler is told that its client reads", () -> echo.writable.get() > 0);
+            until("the handler is notified that the connection is writable", () -> echo.writable.get() > 0);
             assertTrue(echo.connection.isWritable());
         });
     }
@@ -483,7 +486,7 @@ public abstract class TransportContract {
             echo.connection.write(ByteBuffer.allocate(MIB));
             echo.connection.close();
             assertEquals(MIB, socket.getInputStream().readAllBytes().length);
-            until("its handler is told", () -> echo.closed.get() > 0);
+            until("the handler is notified of the close", () -> echo.closed.get() > 0);
         });
     }
 }

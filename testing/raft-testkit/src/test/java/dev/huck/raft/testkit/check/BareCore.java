@@ -4,7 +4,7 @@ import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.check.CoreView;
 import dev.huck.raft.core.cluster.Configuration;
 
-/** A core with nothing in it: tests tell what theirs has. */
+/** A view of an empty consensus core; tests override the methods that they need. */
 interface BareCore extends CoreView {
     @Override
     default long vote() {

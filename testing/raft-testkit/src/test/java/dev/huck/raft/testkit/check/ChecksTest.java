@@ -30,13 +30,16 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Each check must be able to fail: here it sees what it is for, and what is nearly so and right. */
+/**
+ * Shows that each invariant check can fail: it reports the violation that it exists for, and accepts similar correct
+ * cases.
+ */
 class ChecksTest {
     private final List<String> found = new ArrayList<>();
     private final Report report = (invariant, message) -> found.add(invariant);
     private final CommittedLog committed = new CommittedLog();
 
-    /** A core made up of what a test needs. */
+    /** A fake consensus core with the given state. */
     private record Core(
             long storeId,
             Role role,

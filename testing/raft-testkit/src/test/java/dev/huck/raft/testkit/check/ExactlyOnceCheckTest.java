@@ -15,7 +15,10 @@ class ExactlyOnceCheckTest {
     private final List<String> found = new ArrayList<>();
     private final Report report = (invariant, message) -> found.add(invariant);
 
-    /** A session's operations have the ids 1, 2, 3, …; the log has these ids, in this order. */
+    /**
+     * Runs the check on a session whose operations have the ids 1, 2, 3, … and on a log with the given ids, in the
+     * given order.
+     */
     private void check(List<Outcome> outcomes, long... log) {
         CommittedLog committed = new CommittedLog();
         AppliedHistory history = new AppliedHistory(report, committed);

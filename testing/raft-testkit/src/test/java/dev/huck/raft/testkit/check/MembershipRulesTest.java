@@ -17,7 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Each rule must be able to fail. */
+/** Shows that the check of each membership rule detects a violation of that rule. */
 class MembershipRulesTest {
     private final List<String> found = new ArrayList<>();
     private final CommittedLog committed = new CommittedLog();
@@ -26,7 +26,7 @@ class MembershipRulesTest {
     private final CaughtUpVoters caughtUp =
             new CaughtUpVoters((invariant, message) -> found.add(invariant), committed, store -> durable, 1_000);
 
-    /** A node whose log is of one term, but for the entries before {@code own}. */
+    /** A fake core whose log entries have the current term, except for those before a given index. */
     private record Core(Role role, long term, long own, long commitIndex, Configuration configuration)
             implements CoreView {
         @Override
@@ -95,7 +95,7 @@ class MembershipRulesTest {
         Configuration after = configuration(10, Part.VOTER, Part.OUTGOING);
         rules.observe(new Core(Role.LEADER, 3, 9, 9, after), before);
         rules.observe(new Core(Role.FOLLOWER, 3, 9, 8, after), before);
-        rules.observe(new Core(Role.LEADER, 3, 11, 8, after), before); // Inherited.
+        rules.observe(new Core(Role.LEADER, 3, 11, 8, after), before); // The leader has inherited this configuration from an earlier term.
         expect();
         rules.observe(new Core(Role.LEADER, 3, 9, 8, after), before);
         expect("no change before an own entry");
@@ -140,7 +140,7 @@ class MembershipRulesTest {
         Configuration gone = configuration(10, Part.VOTER, Part.VOTER);
         check.appended(new LogEntry(10, 2, Entries.configuration(0, gone)));
         check.appended(new LogEntry(10, 3, Entries.noop(0)));
-        check.observeHeld(new Core(Role.FOLLOWER, 3, 11, 9, gone)); // It is of term 2.
+        check.observeHeld(new Core(Role.FOLLOWER, 3, 11, 9, gone)); // The configuration entry has term 2, so the log still holds it.
         expect();
         check.observeHeld(new Core(Role.FOLLOWER, 3, 10, 9, gone));
         expect("configuration safety");

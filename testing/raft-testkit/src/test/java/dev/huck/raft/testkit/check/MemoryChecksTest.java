@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Every bound on memory: what just keeps it is passed, and the least that is beyond it is seen. */
+/**
+ * Tests the check of each memory limit at its boundary: a value at the limit passes, and the smallest value beyond it
+ * is reported.
+ */
 class MemoryChecksTest {
     private static final Limits LIMITS = new Limits(10, 100, 3, 50, 200, 1_000, 0, 0, 0);
     private static final SessionBounds SESSIONS = new SessionBounds(1, 2, 100, 600);

@@ -68,7 +68,7 @@ class HuckSimTest {
     @Test
     void freshSeedsAreOthersEachTimeAndAreWrittenDown() throws IOException {
         String ledger = folder.resolve("ledger.txt").toString();
-        // Whether they keep their promises is not asked here: others are run each time.
+        // The test does not require these seeds to pass, because different seeds are run each time.
         Run first = run("--fresh", "2", "--ledger", ledger);
         Run second = run("--fresh", "1", "--ledger", ledger);
         assertTrue(first.last().matches("seeds=2 from=\\d+000000 .*"), first.last());

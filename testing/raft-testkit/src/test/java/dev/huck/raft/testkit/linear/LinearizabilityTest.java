@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class LinearizabilityTest {
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** A register: a number from 1 writes it, 0 reads it. */
+    /** The model of a register: a positive input writes that value, and the input 0 reads the register. */
     private static final class Register implements Model<Integer, Integer, Integer> {
         @Override
         public Integer initial() {

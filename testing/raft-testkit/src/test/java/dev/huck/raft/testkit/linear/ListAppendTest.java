@@ -82,7 +82,7 @@ class ListAppendTest {
 
     @Test
     void circleOverTwoListsIsFound() {
-        // The first reader says that a's element came first, the second that b's did; both were appended meanwhile.
+        // The first two reads show that the append to a came first, and the last two that the append to b came first.
         refused(
                 "no order fits",
                 append("a", "1", 0, 100),
@@ -93,7 +93,7 @@ class ListAppendTest {
                 read("a", 16, 17));
     }
 
-    /** One list is an object like any other: the search says the same. */
+    /** For a single list, the general linearizability search must reach the same verdict. */
     @Test
     void agreesWithTheSearchOnSmallHistories() {
         SplittableRandom random = new SplittableRandom(11);

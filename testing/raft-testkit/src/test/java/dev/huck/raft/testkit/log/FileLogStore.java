@@ -19,11 +19,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store as somebody might write it in a day, and with one of the mistakes that they might make: the suite has to find each.
+ * A simple log store into which one typical bug can be planted, to test that the contract suite finds each bug.
  *
- * <p>All is in memory, and in one file: the base and the entries behind it, each as a {@link FileRecord}. Entries are
- * appended; every other change writes a new file, which takes the place of the old one at once. A {@link FileMark} says
- * what of it was synced, so that damage is told from a torn end.
+ * <p>The log is kept in memory and in one file: the base and the entries after it, each as a {@link FileRecord}.
+ * Entries are appended; every other change writes a new file, which atomically replaces the old file. A
+ * {@link FileMark} records how much of the file was synced, so that damage can be distinguished from a torn write at
+ * the end.
  */
 final class FileLogStore implements LogStore {
     static final String FILE = "records";
@@ -37,19 +38,19 @@ final class FileLogStore implements LogStore {
 
     private RandomAccessFile file;
     private long generation;
-    private long end; // of what is written
+    private long end; // the end offset of the written records
     private long lastWritten;
     private boolean synced;
-    private boolean named; // for good; a process that died may have renamed it and no more
+    private boolean named; // whether the file's name is durable; a killed process may have renamed it without a sync
     private long highestTerm;
     private volatile @Nullable IOException failure;
-    /** What a store with that mistake holds while it reads. */
+    /** The lock that a store with the bug {@code READS_HOLD_A_LOCK} holds while it reads. */
     private final Semaphore reading = new Semaphore(1);
 
     /**
-     * Opens or makes it.
+     * Opens or creates the store.
      *
-     * @param bug the mistake in it; null for none
+     * @param bug the planted bug; null for none
      */
     FileLogStore(Path directory, DiskSteps disk, @Nullable StoreBug bug) throws IOException {
         this.directory = LogDirectory.make(directory);
@@ -123,7 +124,7 @@ final class FileLogStore implements LogStore {
         return has(StoreBug.LAST_TERM_STAYS) ? new LogPosition(memory.last().index(), highestTerm) : memory.last();
     }
 
-    /** A change as it is made on the disk. */
+    /** The disk operations of one change to the log. */
     private interface Change {
         void make() throws IOException;
     }
@@ -219,7 +220,7 @@ final class FileLogStore implements LogStore {
         return entries;
     }
 
-    /** Writes a new file, which is synced before it has the name of the old one. */
+    /** Writes a new file, syncs it, and renames it over the old file. */
     private void replace(LogPosition base, List<LogEntry> entries) throws IOException {
         Path written = has(StoreBug.COMPACTION_IN_PLACE) ? path() : directory.resolve(FILE + ".new");
         if (file != null) {
@@ -307,7 +308,7 @@ final class FileLogStore implements LogStore {
         return has(StoreBug.READS_MIX_HISTORIES) ? readOneByOne(from, sink) : memory.read(from, sink);
     }
 
-    /** What was read before may have been replaced meanwhile. */
+    /** Reads each entry separately, which is a bug: entries that were read earlier may have been replaced meanwhile. */
     private long readOneByOne(long from, Predicate<LogEntry> sink) {
         long next = from;
         boolean more = true;
@@ -330,7 +331,7 @@ final class FileLogStore implements LogStore {
 
     @Override
     public boolean shrink() throws IOException {
-        change(() -> {}); // nothing is left to be given back
+        change(() -> {}); // there is no space to reclaim
         return false;
     }
 

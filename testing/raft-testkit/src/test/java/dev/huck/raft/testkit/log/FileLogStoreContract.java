@@ -9,11 +9,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The contract of a store that has a mistake of {@link StoreBug}, or none; {@link StoreBugTest} runs parts of it. */
+/**
+ * The contract tests for a file store with one {@link StoreBug}, or none; {@link StoreBugTest} runs some of these
+ * tests.
+ */
 class FileLogStoreContract extends LogStoreContract {
     private @Nullable StoreBug bug;
 
-    /** The tests of a store with a mistake in it; null for none. */
+    /** Returns the contract tests for a store with the given bug, which may be null. */
     static FileLogStoreContract of(@Nullable StoreBug bug) {
         FileLogStoreContract tests = new FileLogStoreContract();
         tests.bug = bug;
@@ -45,7 +48,7 @@ class FileLogStoreContract extends LogStoreContract {
         };
     }
 
-    /** Nobody looks. */
+    /** Ignores all disk operations. */
     private static final class Unwatched implements DiskSteps {
         @Override
         public void beforeChange() {}

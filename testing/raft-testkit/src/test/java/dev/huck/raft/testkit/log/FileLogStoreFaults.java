@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where the records of a {@link FileLogStore} are. */
+/** Locates and damages the records of a {@link FileLogStore}. */
 record FileLogStoreFaults(@Nullable StoreBug bug) implements LogStoreFaults {
     @Override
     public void damage(Path directory, LogEntry entry) throws IOException {

@@ -7,11 +7,12 @@ import java.nio.file.Path;
 import java.util.zip.CRC32C;
 
 /**
- * Up to where the file of a {@link FileLogStore} was synced, in a file of its own: what is damaged or missing before that is
- * no torn end. Written behind a sync and not synced itself, so a power cut may take its last word; then less is noticed.
+ * Records, in a separate file, how much of a {@link FileLogStore}'s file was synced. Damage before that offset is not a
+ * torn write. The marker is written after each sync and is not synced itself, so a power failure may lose its latest
+ * value; less damage is detected then.
  *
- * @param generation of the file: each that takes the place of another has the next number
- * @param length that was synced
+ * @param generation the number of the log file, which increases whenever the file is replaced
+ * @param length the number of synced bytes
  */
 record FileMark(long generation, long length) {
     private static final int BYTES = 2 * Long.BYTES;

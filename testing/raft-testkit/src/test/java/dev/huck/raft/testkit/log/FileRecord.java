@@ -7,12 +7,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record of a {@link FileLogStore}: CRC32C over the rest and over the record's place (4 bytes), length of the payload (4),
- * kind (1), index (8), term (8), payload.
+ * A record of a {@link FileLogStore}: CRC32C over the other fields and the record's offset (4 bytes), length of the
+ * payload (4), kind (1), index (8), term (8), payload.
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
 record FileRecord(byte kind, long index, long term, byte[] payload) {
-    /** The first: where the log begins. Its payload is the file's generation, and the length that it was made with. */
+    /**
+     * The kind of the first record, which holds the log's base. Its payload is the file's generation and initial
+     * length.
+     */
     static final byte BASE = 1;
 
     static final byte ENTRY = 2;
@@ -55,7 +58,7 @@ record FileRecord(byte kind, long index, long term, byte[] payload) {
         return buffer.putInt(0, checksum(buffer.array(), 0, bytes(), offset)).array();
     }
 
-    /** The record at an offset; null if no intact one is there. */
+    /** Reads the record at an offset; returns null if no intact record is there. */
     static @Nullable FileRecord read(byte[] bytes, long offset, @Nullable StoreBug bug) {
         int at = (int) offset;
         if (at + HEADER > bytes.length) {

@@ -3,7 +3,7 @@ package dev.huck.raft.testkit.log;
 import dev.huck.raft.api.spi.LogStoreProvider;
 import dev.huck.raft.core.memory.MemoryLogStoreProvider;
 
-/** The contract is one that a store in memory keeps too. */
+/** Runs the log store contract against the in-memory store. */
 class MemoryLogStoreTest extends LogStoreContract {
 
     @Override

@@ -1,6 +1,9 @@
 package dev.huck.raft.testkit.log;
 
-/** Mistakes of a {@link FileLogStore}, and the test of {@link LogStoreContract} that has to find each. */
+/**
+ * The bugs that can be planted into a {@link FileLogStore}, each with the test of {@link LogStoreContract} that must
+ * find it.
+ */
 enum StoreBug {
     CHECKSUM_IS_NOT_CHECKED("aDamagedEntryIsReportedByItsIndexAndNeverHandedOver"),
     DAMAGE_TAKEN_FOR_A_TORN_END("aDamagedEntryIsReportedByItsIndexAndNeverHandedOver"),
@@ -28,7 +31,7 @@ enum StoreBug {
         this.test = test;
     }
 
-    /** The name of its method. */
+    /** Returns the name of the contract's test method that must find this bug. */
     String test() {
         return test;
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The suite finds what it is there for, and nothing where nothing is. */
+/** Tests that the log store contract finds every planted bug, and passes a correct store. */
 class StoreBugTest {
     private static final String SEED = "huck.log.seed";
 
@@ -25,7 +25,7 @@ class StoreBugTest {
     @TempDir
     private Path directory;
 
-    /** A mistake that needs a rare crash is not found by every seed in so short a time. */
+    /** Fixes the seed, because not every seed finds a bug that needs a rare crash within such a short run. */
     @BeforeAll
     static void beTheSameEachTime() {
         System.setProperty(SEED, "2");
@@ -51,7 +51,8 @@ class StoreBugTest {
         Method test = LogStoreContract.class.getMethod(bug.test());
         assertNotNull(test.getAnnotation(Test.class), () -> bug.test() + " is no test");
         if (bug == StoreBug.READS_HOLD_A_LOCK) {
-            // Only where a deadlock is expected: a sound store may need longer on a busy disk.
+            // The timeout is shortened only where a deadlock is expected, because a correct store may need longer on a
+            // busy disk.
             System.setProperty(LogStoreFixture.PATIENCE, "1");
         }
         Throwable found = assertThrows(Throwable.class, () -> run(FileLogStoreContract.of(bug), test));

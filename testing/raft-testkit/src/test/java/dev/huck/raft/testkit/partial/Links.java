@@ -5,7 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.StringJoiner;
 
-/** Who reaches whom among a few nodes, numbered from 0; both ways or not at all. */
+/**
+ * Records which of a few nodes, numbered from 0, can reach each other. A link works in both directions or not at all.
+ */
 final class Links {
     private final int nodes;
     private final boolean[][] linked;
@@ -25,7 +27,7 @@ final class Links {
         return links;
     }
 
-    /** {@code 1-2 2-3}, numbered from 1 as people do. */
+    /** Parses links such as {@code 1-2 2-3}, in which nodes are numbered from 1. */
     static Links of(int nodes, String pairs) {
         Links links = new Links(nodes);
         for (String pair : pairs.split(" ")) {
@@ -43,7 +45,7 @@ final class Links {
         return linked[from][to];
     }
 
-    /** Whether a node reaches a majority, itself counted. */
+    /** Whether a node reaches a majority, including itself. */
     boolean isQuorumConnected(int node) {
         int reached = 1;
         for (int other = 0; other < nodes; other++) {
@@ -74,7 +76,7 @@ final class Links {
         }
     }
 
-    /** All connected graphs, one of each shape. */
+    /** Returns all connected graphs of this many nodes, up to isomorphism. */
     static List<Links> connected(int nodes) {
         int pairs = nodes * (nodes - 1) / 2;
         List<int[]> orders = new ArrayList<>();

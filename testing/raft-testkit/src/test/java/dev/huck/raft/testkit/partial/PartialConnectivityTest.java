@@ -21,7 +21,7 @@ class PartialConnectivityTest {
     private static final int SEEDS = 5;
     private static final long TEN = 10 * TimedCores.TIMEOUT;
 
-    /** The graphs of the literature; nodes from 1, the old leader first. */
+    /** A partial partition from the literature, with its old leader; nodes are numbered from 1. */
     private record Scenario(String name, int nodes, int leader, String links, boolean staleHub) {}
 
     private static final List<Scenario> SCENARIOS = List.of(
@@ -37,7 +37,7 @@ class PartialConnectivityTest {
                     "1-2 1-3 2-3 2-4 3-5",
                     false));
 
-    /** What was seen over all seeds. */
+    /** The results of one scenario over all seeds. */
     private record Seen(int led, long slowest, int mostChanges) {
         String row() {
             return led + "/" + SEEDS + " | "
@@ -61,7 +61,7 @@ class PartialConnectivityTest {
             }
             cores.links(links);
             cores.changes();
-            // A leader that has lost its majority may still think that it leads, but it commits nothing.
+            // A leader that has lost its majority may still consider itself leader, but it commits nothing.
             long took = cores.runUntilLed(TEN);
             cores.changes();
             if (took >= 0) {
@@ -122,7 +122,7 @@ class PartialConnectivityTest {
         isDocumented("graphs", rows);
     }
 
-    /** Between two marks of the document. */
+    /** Compares the rows with the table between two marker comments in the document, or rewrites that table. */
     private static void isDocumented(String table, List<String> rows) throws IOException {
         String begin = "<!-- " + table + " -->\n";
         String end = "<!-- end of " + table + " -->";

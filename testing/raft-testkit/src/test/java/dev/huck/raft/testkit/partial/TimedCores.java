@@ -17,10 +17,13 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
 
-/** Cores with one virtual clock, messages that take up to a tenth of an election timeout, and links that can be cut. */
+/**
+ * A cluster of bare consensus cores with one virtual clock, messages that take up to a tenth of an election timeout,
+ * and links that can be cut.
+ */
 final class TimedCores {
     static final long MILLIS = 1_000_000L;
-    /** The longest election timeout: what "an election timeout" means in what is promised. */
+    /** The maximum election timeout, which is the unit of the documented liveness guarantees. */
     static final long TIMEOUT = 1200 * MILLIS;
 
     private static final Settings SETTINGS = new Settings(Durability.HIGH, 100 * MILLIS, 600 * MILLIS, TIMEOUT, 100);
@@ -63,7 +66,7 @@ final class TimedCores {
         return now;
     }
 
-    /** How often a node has begun to lead since this was last asked. */
+    /** Returns how often a node has become leader since the last call. */
     int changes() {
         int seen = changes;
         changes = 0;
@@ -74,7 +77,7 @@ final class TimedCores {
         return hosts.stream().mapToLong(host -> host.raft().term()).max().orElseThrow();
     }
 
-    /** The leader of the highest term that has one, if a quorum follows it; -1 if there is none. */
+    /** Returns the node that leads the highest term; -1 if no node leads. */
     int leader() {
         int best = -1;
         for (int i = 0; i < hosts.size(); i++) {
@@ -125,7 +128,7 @@ final class TimedCores {
         }
     }
 
-    /** Runs until a leader can commit; gives how long that took, or -1 if it is not so within the time. */
+    /** Runs until a leader can commit; returns how long that took, or -1 if the time ran out. */
     long runUntilLed(long nanos) {
         long begin = now;
         while (now - begin < nanos) {
@@ -137,7 +140,7 @@ final class TimedCores {
         return -1;
     }
 
-    /** Lets a node lead a cluster that is whole, with everything replicated. */
+    /** Makes the given node the leader of a fully connected cluster, with all entries replicated. */
     void elect(int node) {
         for (int budget = 200; budget > 0; budget--) {
             run(2 * TIMEOUT);
@@ -147,7 +150,7 @@ final class TimedCores {
                 return;
             }
             if (leader >= 0) {
-                // Whoever leads is heard by nobody for a while.
+                // Isolate the current leader for a while, so that another node is elected.
                 int silent = leader;
                 StringBuilder pairs = new StringBuilder();
                 for (int i = 0; i < hosts.size(); i++) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Bounds that are searched in seconds; {@code bin/huck-search} goes farther. */
+/** Runs the model checker with bounds that take seconds to search; {@code bin/huck-search} uses larger bounds. */
 @Tag("ci")
 class SearchTest {
 
@@ -89,7 +89,10 @@ class SearchTest {
         assertEquals(search(bounds), search(bounds));
     }
 
-    /** A name that no field has any more makes more states of the same: the search grows, and nobody knows why. */
+    /**
+     * If a listed field is renamed, the model checker treats equivalent states as different, and the search silently
+     * grows.
+     */
     @Test
     void everyFieldThatIsTreatedSpeciallyIsThere() throws ClassNotFoundException {
         List<String> missing = new ArrayList<>();
@@ -119,7 +122,7 @@ class SearchTest {
             return Arrays.stream(Class.forName(type).getDeclaredFields())
                     .anyMatch(one -> one.getName().equals(field));
         } catch (ClassNotFoundException e) {
-            return false; // It is in another place, or nowhere.
+            return false; // The class is in another package, or does not exist.
         }
     }
 }

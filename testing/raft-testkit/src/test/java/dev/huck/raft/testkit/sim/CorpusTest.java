@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Runs that found something once, each a line of {@code failed-runs.txt}, are run in every build. */
+/** Reruns the simulation runs that once found a bug, which are listed in {@code failed-runs.txt}. */
 @Tag("ci")
 class CorpusTest {
     static List<String> runs() throws IOException {

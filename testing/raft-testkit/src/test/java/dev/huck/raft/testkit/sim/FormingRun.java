@@ -23,9 +23,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Empty nodes start at random moments, know some or all of the others, and form a cluster, while frames are lost, late and
- * repeated, links are cut, and nodes crash at any point and lose what was not synced. Fewer than twice the expected number
- * start, emptied directories included.
+ * Simulates the bootstrap of a cluster: empty nodes start at random moments and know some or all of the other nodes.
+ * Meanwhile frames are lost, delayed and duplicated, links are cut, and nodes crash at any point and lose unsynced
+ * data. Fewer than twice the expected number of nodes start, counting each wiped directory as a new node.
  */
 final class FormingRun {
     private static final long MILLI = 1_000_000L;
@@ -50,7 +50,7 @@ final class FormingRun {
     private final Set<Long> clusters = new TreeSet<>();
     private final int expect;
     private final boolean isDurable;
-    /** How many more directories may be emptied. */
+    /** How many more data directories may be wiped. */
     private int spare;
 
     private int emptied;
@@ -68,7 +68,7 @@ final class FormingRun {
         profile.readers = 0;
         profile.lists = false;
         profile.queues = false;
-        profile.rate(FaultKind.PAUSE, MEAN_PAUSE); // So that the checks expect them.
+        profile.rate(FaultKind.PAUSE, MEAN_PAUSE); // The rate tells the invariant checks to expect pauses.
         isDurable = profile.durability == Durability.HIGH;
         Invariants invariants =
                 new Invariants(world, profile.durability, profile.syncWindow(), profile.clocksAreGood());
@@ -78,9 +78,9 @@ final class FormingRun {
     }
 
     /**
-     * Runs it.
+     * Runs the simulation.
      *
-     * @return what went wrong; null if there is one cluster with all nodes in it
+     * @return a description of the failure; null if there is one cluster that contains all nodes
      */
     @Nullable
     String run() {
@@ -107,8 +107,8 @@ final class FormingRun {
         if (world.violation() != null) {
             return world.violation();
         }
-        // Whoever was promised to may be gone with its directory, and the others wait. Nobody has data then. And
-        // without a majority of the disks, no cluster goes on.
+        // Two outcomes without a cluster are allowed. The node that won the bootstrap votes may have been wiped, so
+        // that the others wait; no node has data then. And no cluster can continue after losing half of its disks.
         boolean mayWait = (emptied > 0 && isNowhere()) || 2 * emptied >= expect;
         return isWhole() || mayWait
                 ? null
@@ -128,7 +128,8 @@ final class FormingRun {
                 case 3 -> restart(host);
                 case 4 -> cluster.pause(host, random.nextLong(4_000 * MILLI));
                 case 5 -> {
-                    // Below HIGH, no cluster promises to survive this together with power failures.
+                    // Below durability HIGH, a cluster does not guarantee to survive a wiped disk together with power
+                    // failures.
                     if (spare > 0 && isDurable && cluster.crash(host, false)) {
                         spare--;
                         emptied++;

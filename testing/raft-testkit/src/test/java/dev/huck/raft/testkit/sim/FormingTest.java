@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** More seeds: {@code -Dhuck.forming.seeds=10000}. */
+/** Simulates the bootstrap of clusters under faults. To run more seeds, set {@code -Dhuck.forming.seeds=10000}. */
 @Tag("ci")
 class FormingTest {
     private static final long FIRST = Long.getLong("huck.forming.first", 1);
@@ -23,7 +23,7 @@ class FormingTest {
         }
     }
 
-    /** It came from a directory that had been lost, and removed the member that had taken its place. */
+    /** A late request from a directory that has since been lost must not remove the member that has replaced it. */
     @Test
     void aLateRequestToBeReadmittedCostsNoMember() throws IOException {
         run(1189);

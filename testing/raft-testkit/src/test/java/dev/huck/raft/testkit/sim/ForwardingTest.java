@@ -11,9 +11,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Commands that followers forward, which others got wrong as <em>ProxyReentrancy</em> (a command applied twice),
- * <em>ProxyPipeliningFuzz</em> (a reply given to another command) and <em>ErrorTaxonomy</em> (a refusal of what was
- * appended). Every run checks every answer of every client for all three; these are runs that forward.
+ * Simulates followers that forward commands to the leader. Other systems have had three kinds of bugs here:
+ * <em>ProxyReentrancy</em> (a command applied twice), <em>ProxyPipeliningFuzz</em> (a reply given to another command)
+ * and <em>ErrorTaxonomy</em> (a refusal of a command that was appended). Every simulation checks all replies for these
+ * three bugs; this test selects runs with forwarding.
  */
 @Tag("ci")
 class ForwardingTest {
@@ -50,7 +51,7 @@ class ForwardingTest {
         run(EnumSet.of(FaultKind.TRANSFER, FaultKind.GHOSTS, FaultKind.PAUSE, FaultKind.RESTART), 1_000);
     }
 
-    /** The log tells what became of a write whose leader died before it answered. */
+    /** A follower finds in the log the outcome of a forwarded write whose leader died before replying. */
     @Test
     void leadersThatAreKilledLeaveNoForwardedWriteUnknown() {
         int known = 0;

@@ -13,10 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** A run in which nodes forward, and one leader after the other is killed while they do. Nothing else goes wrong. */
+/**
+ * A simulation run in which followers forward commands while one leader after the other is killed. No other faults are
+ * injected.
+ */
 final class KilledLeaders {
     private static final long MILLI = 1_000_000L;
-    /** Before everything is healed. */
+    /** The time after which no more kills are scheduled, which is before the cluster is healed. */
     private static final long LAST = 18_000 * MILLI;
 
     private final Simulation simulation;
@@ -35,13 +38,13 @@ final class KilledLeaders {
                     profile = drawn;
                     hosts = machines;
                     drawn.forward = true;
-                    drawn.snapshotBytes = 1 << 24; // A snapshot in place of entries would hide what is in them.
+                    drawn.snapshotBytes = 1 << 24; // A snapshot sent in place of entries would hide the outcome of their commands.
                     return new NumbersApplication(in, drawn, invariants, machines);
                 },
                 this::traced);
     }
 
-    /** Whether a majority survives, and all nodes speak the newest protocol. */
+    /** Whether a majority survives each kill, and all nodes speak the newest protocol. */
     boolean isSuitable() {
         return profile.voters > 2 && hosts.stream().allMatch(host -> host.machineMax() != 1);
     }

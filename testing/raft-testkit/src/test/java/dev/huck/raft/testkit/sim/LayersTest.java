@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** No package of the testkit depends on another in a circle. */
+/** Checks that the packages of the test kit have no dependency cycles. */
 class LayersTest {
     @Test
     void packagesStandInLayers() {

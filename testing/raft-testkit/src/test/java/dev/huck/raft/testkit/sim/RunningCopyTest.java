@@ -27,21 +27,27 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A directory is copied while its node runs, and the copy is started beside it: the original stays, and the copy is refused. */
+/**
+ * A data directory is copied while its node runs, and a second node is started from the copy: the original stays a
+ * member, and the copy is refused.
+ */
 @Tag("ci")
 class RunningCopyTest {
     private static final long MILLI = 1_000_000L;
     private static final int RUNS = 12;
 
-    /** When the copy is made. */
+    /** The moment at which the directory is copied. */
     enum Moment {
-        /** Nobody has heard of this life of the directory yet: both go on with it. */
+        /**
+         * No peer has heard of the node's current incarnation yet, so both the original and the copy continue with that
+         * incarnation.
+         */
         JUST_AFTER_A_START,
-        /** The copy counts one further than the original. */
+        /** The copy's incarnation number is one higher than the original's. */
         LATER
     }
 
-    /** One run, with a copy in it. */
+    /** One simulation run in which a data directory is copied. */
     private static final class Run {
         private final long seed;
         private final Moment moment;
@@ -51,7 +57,7 @@ class RunningCopyTest {
         private List<SimHost> hosts;
         private SimHost original;
         private SimHost copy;
-        /** For a copy: the last machine is a spare, which runs nothing. */
+        /** Whether the run has a spare host, which runs no node, to hold the copy. */
         private boolean hasRoom;
 
         private NodeRecord copied;
@@ -79,7 +85,7 @@ class RunningCopyTest {
             return simulation.run();
         }
 
-        /** The leader in every other run. */
+        /** Chooses the node to copy, which is the leader in every second run. */
         private void choose() {
             SimHost leader = simulation.cluster().leader();
             original = leader == null || seed % 2 == 0 ? hosts.get(1) : leader;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("ci")
 class ShrinkerTest {
-    /** Fails when crash 2 and pause 1 both happen, late enough. */
+    /** A fake run that fails if the faults {@code crash.2} and {@code pause.1} both happen, which takes two seconds. */
     private static List<String> fragile(RunSpec spec) {
         List<String> happened = new ArrayList<>(List.of(""));
         for (String one : List.of("crash.1", "crash.2", "pause.1", "partition.1", "crash.3", "pause.2")) {
@@ -59,7 +59,7 @@ class ShrinkerTest {
         Shrinker shrinker = new Shrinker(RunSpec.of(1), spec -> bug.run(spec, null), line -> {});
         RunSpec smallest = shrinker.shrink();
         List<String> after = new ArrayList<>();
-        // The one line that is printed is all that it takes to see it again.
+        // The printed command line is enough to reproduce the failure.
         assertFalse(
                 bug.run(RunSpec.parse(smallest.toString()), after::add).get(0).isEmpty());
         assertTrue(smallest.faults().size() < RunSpec.of(1).faults().size(), smallest::toString);

@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The real node in the simulated world: the build's share of what {@code bin/huck-sim} does at length. */
+/** Runs real nodes in the simulator for a few seeds in every build; {@code bin/huck-sim} runs many more seeds. */
 class SimulationTest {
     private static final int SEEDS = 30;
     private static final List<Outcome> OUTCOMES = new ArrayList<>();
 
-    /** Each world has one thread to itself, so that running several at a time changes nothing in them. */
+    /** Each simulation runs on a single thread, so running several in parallel does not change their results. */
     @BeforeAll
     static void run() {
         LongStream.rangeClosed(1, SEEDS)

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StormTest {
-    /** Counts words. */
+    /** A correct state machine that counts words. */
     private static class Words implements Machine {
         final Map<String, Long> counts = new TreeMap<>();
 
@@ -75,7 +75,7 @@ class StormTest {
         Storm.of(Words::new).commands(StormTest::words).seeds(20).run();
     }
 
-    /** Counts a word of its own, and so knows what it must hear. */
+    /** A client program that increments the count of its own word, and so knows which replies are possible. */
     private static final class Counter implements StormProgram {
         private final boolean believesThatNothingIsLost;
         private long count;
@@ -132,7 +132,7 @@ class StormTest {
         assertTrue(String.valueOf(failure.getMessage()).contains(" comes after "), failure.getMessage());
     }
 
-    /** Its result is the order of identity hashes, which is another one in every object. */
+    /** A state machine whose result depends on the order of identity hashes, which differs between replicas. */
     private static final class Identities extends Words {
         private final IdentityHashMap<Object, Integer> seen = new IdentityHashMap<>();
 
@@ -161,7 +161,7 @@ class StormTest {
                 message);
     }
 
-    /** Keeps when it was asked, by its own clock, and shows it to nobody. */
+    /** A state machine that stores the local clock in its state, but never returns that value in a reply. */
     private static final class Stamped extends Words {
         private long stamp;
 
@@ -195,7 +195,7 @@ class StormTest {
                 message.matches("(?s)replicas agree: after index \\d+ the states of n\\d and n\\d differ.*"), message);
     }
 
-    /** Forgets a word when it is written out. */
+    /** A state machine that loses a word when it writes or restores a snapshot. */
     private static final class Forgetful extends Words {
         @Override
         public Snapshot snapshot() {
@@ -217,7 +217,7 @@ class StormTest {
         assertTrue(String.valueOf(failure.getMessage()).startsWith("replicas agree: "), failure::getMessage);
     }
 
-    /** Fails for want of a word that nobody sets. */
+    /** A state machine that throws a {@code NullPointerException} at a chosen step of every command. */
     private static final class Failing extends Words {
         private final String where;
 

@@ -26,8 +26,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Carries out a transcript's commands, which {@code transcripts/README.md} describes, and tells what happens. Messages
- * wait until a command delivers them. Each node has a clock of its own, which stands still until a command moves it.
+ * Executes a transcript's commands, which {@code transcripts/README.md} describes, and prints their effects. Messages
+ * wait until a command delivers them. Each node has its own clock, which only advances when a command says so.
  */
 final class Script {
     private static final long MILLIS = 1_000_000L;
@@ -50,7 +50,7 @@ final class Script {
         return new Limits(appendBytes, 64 << 10, windowMessages, 1 << 20, 1 << 20, 1 << 20, Long.MAX_VALUE, 0, 1 << 20);
     }
 
-    /** Carries out a command and gives what it led to. */
+    /** Executes one command and returns its output lines. */
     List<String> run(String command) {
         out.clear();
         String[] words = command.trim().split(" +");
@@ -125,7 +125,7 @@ final class Script {
         return new Member(id, "n" + id, "n" + id + ":1", voting, Versions.CURRENT);
     }
 
-    /** {@code nodes n1 n2 n3 n4:learner n5:outside}. */
+    /** Starts a cluster, as in {@code nodes n1 n2 n3 n4:learner n5:outside}. */
     private void nodes(String[] names) {
         List<Member> members = new ArrayList<>();
         for (String name : names) {
@@ -146,7 +146,7 @@ final class Script {
         }
     }
 
-    /** {@code disk n1 term=3 vote=2 log=1,1,2}: as if all that had happened before. */
+    /** Restarts a node from a prepared disk, as in {@code disk n1 term=3 vote=2 log=1,1,2}. */
     private void disk(String[] words) {
         long id = id(words[0]);
         Durable old = disk(id);
@@ -187,7 +187,7 @@ final class Script {
         hosts.remove(id);
     }
 
-    /** The machine loses power: what was not synced is gone beyond an index, and the node may have acknowledged it. */
+    /** Simulates a power failure: the node loses the entries after an index, although it may have acknowledged them. */
     private void powerCut(long id, long keep) {
         Durable old = disk(id);
         List<LogEntry> kept =
@@ -200,7 +200,7 @@ final class Script {
         return java.util.Objects.requireNonNull(clocks.get(id));
     }
 
-    // ---- what happens
+    // ---- events
 
     private void step(long id, java.util.function.Consumer<CoreHost> what) {
         CoreHost host = host(id);
@@ -248,7 +248,7 @@ final class Script {
         return Arrays.stream(words).allMatch(word -> word.equals("all") || text.contains(word));
     }
 
-    /** Those that wait now, in order; not what they lead to. */
+    /** Delivers, in order, the matching messages that are waiting now. Messages sent in response stay queued. */
     private void deliver(String[] words) {
         int delivered = 0;
         for (Message message : List.copyOf(network)) {
@@ -282,7 +282,10 @@ final class Script {
         });
     }
 
-    /** Delivers all, and what that leads to; snapshots are stored too. {@code settle quietly} tells only how it ends. */
+    /**
+     * Delivers messages and stores snapshot chunks until none are left. {@code settle quietly} prints only the final
+     * state.
+     */
     private void settle(String[] words) {
         quiet = words.length > 0;
         for (int budget = 10_000; budget > 0; budget--) {
@@ -308,7 +311,10 @@ final class Script {
         throw new AssertionError("it never ends");
     }
 
-    /** {@code change n1 +n4 +n5:learner -n2 ^n4 vn3}: add, add as learner, remove, promote, demote. */
+    /**
+     * Requests a membership change, as in {@code change n1 +n4 +n5:learner -n2 ^n4 vn3}: add, add as learner, remove,
+     * promote, demote.
+     */
     private void change(long id, String[] steps) {
         List<Change.Step> all = new ArrayList<>();
         for (String step : steps) {

@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Plays every transcript and compares what happens with what it says. {@code -Dhuck.transcripts=write} writes what happens
- * into the files instead: read the difference before you commit it.
+ * Executes every transcript and compares the actual output with the output in the file.
+ * {@code -Dhuck.transcripts=write} rewrites the files with the actual output instead: review the difference before you
+ * commit it.
  */
 class TranscriptTest {
     private static final Path FOLDER = Path.of("src/test/resources/transcripts");
@@ -44,16 +45,16 @@ class TranscriptTest {
         assertEquals(
                 String.join("\n", wanted),
                 String.join("\n", seen),
-                () -> file.getFileName() + " is not what happens; -Dhuck.transcripts=write writes what does");
+                () -> file.getFileName() + " differs from the actual output; -Dhuck.transcripts=write updates it");
     }
 
-    /** The same text with what happens in place of what it says happens. */
+    /** Returns the transcript with its expected output replaced by the actual output. */
     static List<String> played(List<String> text) {
         Script script = new Script();
         List<String> played = new ArrayList<>();
         for (String line : text) {
             if (line.startsWith("    ")) {
-                continue; // What was said to happen.
+                continue; // Skip the expected output.
             }
             played.add(line);
             if (!line.isBlank() && !line.startsWith("#")) {

@@ -26,7 +26,7 @@ public final class Directories {
         }
     }
 
-    /** All paths; folders come before their contents. */
+    /** Returns all paths in a directory tree; folders come before their contents. */
     private static List<Path> walk(Path directory) throws IOException {
         try (Stream<Path> paths = Files.walk(directory)) {
             return new ArrayList<>(paths.toList());

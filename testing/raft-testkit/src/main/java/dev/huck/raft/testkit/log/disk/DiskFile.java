@@ -8,8 +8,8 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * The contents of a file, and what would be left of it after a crash. A disk writes whole sectors in any order, and may
- * have written any version that a sector has had since the last sync.
+ * Models the contents of a file, and the contents that a crash would leave. A disk writes whole sectors in any order,
+ * and may have written any version that a sector has had since the last sync.
  *
  * <p>Arrays are never changed, so copies share them.
  */
@@ -22,7 +22,7 @@ public final class DiskFile {
     /** The content before the last operation. */
     private byte[] before;
 
-    /** The content that is certainly on disk, except for the sectors below. */
+    /** The content that is certainly on disk, except for the unsynced sectors. */
     private byte[] synced;
 
     /** Versions of sectors since the last sync, oldest first. */
@@ -67,7 +67,7 @@ public final class DiskFile {
         return true;
     }
 
-    /** The same for part of the file; changes elsewhere are ignored. */
+    /** Records the current content of a range of the file, and returns whether that range has changed. */
     public boolean look(byte[] now, long from, long to) {
         int end = (int) Math.min(to, now.length);
         int start = (int) Math.min(from, end);
@@ -114,7 +114,7 @@ public final class DiskFile {
         return new DiskFile(this);
     }
 
-    /** The file if the process is killed during the last operation: only a first part of it is written. */
+    /** The file if the process is killed during the last operation: only a prefix of that write reaches the file. */
     public DiskFile afterDeathInStep(Random random) {
         int at = Arrays.mismatch(before, content);
         if (at < 0) {
@@ -130,7 +130,7 @@ public final class DiskFile {
         return new DiskFile(half);
     }
 
-    /** The file after a power failure: unsynced sectors are on disk or not, at random. */
+    /** The file after a power failure: each unsynced sector is kept or lost at random. */
     public DiskFile afterPowerCut(Random random, Survival survival) {
         int length = survival.keeps(random) ? content.length : synced.length;
         byte[] left = Arrays.copyOf(synced, length);
@@ -160,7 +160,7 @@ public final class DiskFile {
             return random.nextInt(100) < percent;
         }
 
-        /** One of the versions that the disk may have written. */
+        /** Chooses one of the versions of a sector that the disk may have written. */
         byte[] version(List<byte[]> versions, Random random) {
             return versions.get(keeps(random) ? versions.size() - 1 : random.nextInt(versions.size()));
         }

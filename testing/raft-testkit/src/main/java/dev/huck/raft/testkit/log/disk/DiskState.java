@@ -17,11 +17,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contents of a directory, and what would be left of them if the process were killed or the power failed. Each
+ * Models the contents of a directory, and the contents that a killed process or a power failure would leave. Each
  * unsynced creation, renaming or deletion is kept or lost independently.
  */
 public final class DiskState {
-    /** By path relative to the directory; a folder comes before its contents. */
+    /** The files and folders by their relative path; a folder comes before its contents. */
     private final TreeMap<String, Node> names = new TreeMap<>();
 
     private final TreeMap<String, Node> syncedNames = new TreeMap<>();
@@ -29,7 +29,7 @@ public final class DiskState {
 
     /** A file or folder, independent of its name (like an inode). */
     private static final class Node {
-        /** Identifies it in the file system; null if unknown. */
+        /** The file system's key of this file or folder; null if unknown. */
         private @Nullable Object key;
 
         private final @Nullable DiskFile file;
@@ -40,7 +40,7 @@ public final class DiskState {
         }
     }
 
-    /** Removes the old name and adds the new one; either may be missing. */
+    /** A creation, renaming or deletion: removes the old name and adds the new name, either of which may be null. */
     private record NameChange(@Nullable String gone, @Nullable String come, @Nullable Node node) {
         boolean isIn(String folder) {
             return folder.equals(folderOf(come != null ? come : Objects.requireNonNull(gone)));
@@ -122,7 +122,10 @@ public final class DiskState {
         return found;
     }
 
-    /** Includes the type, because a new file may reuse the inode number of a deleted folder. */
+    /**
+     * Returns a file's identity. It includes the file type, because a new file may reuse the inode number of a deleted
+     * folder.
+     */
     private static Object key(Path path, String name) throws IOException {
         BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
         Object key = attributes.fileKey() == null ? name : attributes.fileKey();
@@ -141,7 +144,7 @@ public final class DiskState {
         return changed;
     }
 
-    /** The same for part of one file; other changes in files are ignored for now. */
+    /** Records the current contents of a range of one file; changes to other file contents are picked up later. */
     public boolean look(Path directory, Path path, long from, long to) throws IOException {
         boolean named = lookAtNames(directory);
         for (Node node : names.values()) {
@@ -210,7 +213,7 @@ public final class DiskState {
         return afterPowerCut(random, () -> DiskFile.Survival.any(random));
     }
 
-    /** The same, with one choice for everything that was not synced. */
+    /** The disk after a power failure, with one survival rate for all unsynced data. */
     public DiskState afterPowerCut(Random random, DiskFile.Survival survival) {
         return afterPowerCut(random, () -> survival);
     }

@@ -12,15 +12,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The requests and replies of clients of a {@link ListMachine}, checked at the end. */
+/** Records the requests and replies of the clients of a {@link ListMachine}, and checks them at the end of the run. */
 public final class ListHistory implements StormClient.History {
     private final Report report;
     private final Consistency consistency;
     private final List<Step> steps = new ArrayList<>();
-    /** The longest answer to a read of each list. The others are nearly always the beginning of it. */
+    /**
+     * The longest reply to a read of each list. Other replies are nearly always a prefix of it, and share its elements.
+     */
     private final Map<String, Longest> longest = new HashMap<>();
 
-    /** A list as text, its elements, and where each of them ends in the text. */
+    /** A list as text, its elements, and the offset at which each element ends in the text. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Longest(String text, List<String> elements, int[] ends) {}
 
@@ -75,7 +77,10 @@ public final class ListHistory implements StormClient.History {
         return ends;
     }
 
-    /** Reads at {@code LOW} return any committed state, so only the order of elements has to be right. */
+    /**
+     * Checks the history. Reads at {@code LOW} may return any committed state, so for them only the order of elements
+     * is checked.
+     */
     public void judge() {
         String wrong = ListAppend.check(steps, consistency != Consistency.LOW);
         if (wrong != null) {

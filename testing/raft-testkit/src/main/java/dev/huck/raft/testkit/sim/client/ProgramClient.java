@@ -14,24 +14,25 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a user's program: sends what it wants, and tells it what comes of that. */
+/**
+ * Runs a user's client program: sends the commands that the program chooses, and notifies the program of their
+ * outcomes.
+ */
 public final class ProgramClient {
-    /** After this time without an answer, some connections are given up. */
+    /** After this time without a reply, a connection is closed unless it was chosen to keep waiting. */
     private static final long PATIENCE = 3_000 * ReconnectingClient.MILLI;
 
     private final SimWorld world;
     private final StormProgram program;
     private final int number;
     private final List<Caller> callers;
-    /** Whether some nodes may never answer, also when no more faults happen. */
+    /** Whether some nodes may never reply, even after the faults have ended. */
     private final boolean mayBeLeftAlone;
 
     private int done;
 
     /**
-     * Creates a client.
-     *
-     * @param number unlike that of any other client
+     * @param number a number that is unique among all clients
      */
     public ProgramClient(SimWorld world, List<SimHost> hosts, Profile profile, StormProgram program, int number) {
         this.world = world;
@@ -48,12 +49,12 @@ public final class ProgramClient {
         callers.forEach(Caller::scheduleSoon);
     }
 
-    /** Tells it that no more faults happen. */
+    /** Notifies the program that no more faults happen. */
     public void finish() {
         checked(program::finish);
     }
 
-    /** Returns whether it has nothing left to do. */
+    /** Returns whether the program has finished. */
     public boolean isFinished() {
         return program.isFinished();
     }
@@ -63,12 +64,12 @@ public final class ProgramClient {
         return done;
     }
 
-    /** Breaks off one of its connections. */
+    /** Closes a random one of the program's connections. */
     public boolean hangUp(SimRandom random) {
         return callers.get(random.nextInt(callers.size())).disconnect();
     }
 
-    /** Breaks off all of them. */
+    /** Closes all of the program's connections. */
     public void leave() {
         callers.forEach(Caller::disconnect);
     }
@@ -85,13 +86,13 @@ public final class ProgramClient {
         }
     }
 
-    /** One of those who send for it, each on a connection of its own. */
+    /** One of the program's connections, which sends one command at a time. */
     private final class Caller extends ReconnectingClient {
-        /** Of its connection, from 0. */
+        /** The connection's index within the program, from 0. */
         private final int index;
 
         private int lastConnectionNumber;
-        /** Whether it waits for an answer as long as there can be one. */
+        /** Whether the connection keeps waiting for a reply as long as its node is alive. */
         private boolean insists;
 
         private @Nullable Command asked;

@@ -12,30 +12,31 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What clients of a {@link dev.huck.raft.testkit.sim.machine.QueueMachine} learn. Nobody gets what another one has taken, what
- * is gone never comes back, and nothing is lost, unless its taker did not hear the answer.
+ * Records and checks the replies to the clients of a {@link dev.huck.raft.testkit.sim.machine.QueueMachine}. No element
+ * is taken twice, a removed element never reappears, and no element is lost, unless the client that took it did not
+ * receive the reply.
  */
 public final class QueueHistory implements StormClient.History {
     private final Report report;
     private final boolean readsAreCurrent;
-    /** When elements that were certainly put were there at the latest; those that never expire also in {@link #lasting}. */
+    /**
+     * The time at which the put of each element was acknowledged. Elements that never expire are also in
+     * {@link #lasting}.
+     */
     private final Map<String, Long> put = new HashMap<>();
 
     private final Map<String, String> lasting = new HashMap<>();
-    /** When the answer to their taker came. */
+    /** For each taken element, when the client that took it received the reply. */
     private final Map<String, Long> taken = new HashMap<>();
 
     private final Map<String, List<Look>> looks = new TreeMap<>();
-    /** For each queue, how many clients may have taken something without hearing of it. */
+    /** For each queue, how many clients may have taken an element without receiving the reply. */
     private final Map<String, Integer> unheard = new HashMap<>();
 
     private record Look(long called, long returned, Set<String> elements) {}
 
     /**
-     * Creates an empty history.
-     *
-     * @param report told of violations
-     * @param readsAreCurrent whether reads see everything that was answered before them
+     * @param readsAreCurrent whether a read sees every write that was answered before the read began
      */
     public QueueHistory(Report report, boolean readsAreCurrent) {
         this.report = report;
@@ -71,16 +72,16 @@ public final class QueueHistory implements StormClient.History {
         }
     }
 
-    /** All but those that wait for an element however long it takes. */
+    /** Returns true for all commands except a {@code take} that blocks without a timeout. */
     @Override
     public boolean endsByItself(Command command) {
         return !command.name().equals("take") || command.integer(1) != 0;
     }
 
     /**
-     * Checks everything, once all clients have finished.
+     * Checks the whole history, once all clients have finished.
      *
-     * @param left what is still in the queues
+     * @param left the elements that are still in the queues
      */
     public void judge(Set<String> left) {
         if (readsAreCurrent) {
@@ -105,7 +106,7 @@ public final class QueueHistory implements StormClient.History {
 
     private void goneIsGone(List<Look> some) {
         some.sort(Comparator.comparingLong(Look::called));
-        // When it was known at the latest that they are gone.
+        // For each element, the time from which it is known to be gone.
         Map<String, Long> gone = new HashMap<>(taken);
         List<Look> byReturn = new ArrayList<>(some);
         byReturn.sort(Comparator.comparingLong(Look::returned));

@@ -15,9 +15,9 @@ record Reading(Consistency consistency, long maxStale, long minIndex) {
     private static final long MILLI = 1_000_000L;
 
     /**
-     * Chooses random settings.
+     * Chooses random read settings.
      *
-     * @param shown the highest position that any client has seen, which clients may pass on to each other
+     * @param shown the highest log position that any client has seen, which clients may pass on to each other
      */
     static Reading draw(SimRandom random, long shown) {
         long minIndex = random.chance(0.3) ? shown >> 16 : 0;
@@ -29,7 +29,7 @@ record Reading(Consistency consistency, long maxStale, long minIndex) {
         };
     }
 
-    /** Returns the command that sets this on a node. */
+    /** Returns the command that applies these settings to a connection. */
     Command command() {
         StringBuilder words = new StringBuilder(consistency.name());
         if (maxStale >= 0) {
@@ -42,11 +42,11 @@ record Reading(Consistency consistency, long maxStale, long minIndex) {
     }
 
     /**
-     * Returns the time such that a read sent now must include everything that clients had seen by then; below 0 for
-     * none.
+     * Returns the staleness cutoff: a read sent now must reflect everything that clients had seen by that time.
+     * Negative if there is no bound.
      */
     long since(long now) {
-        // A node's clock may differ from the world's by almost 5%.
+        // A node's clock rate may differ from simulated time by almost 5%.
         return maxStale < 0 ? -1 : Math.max(0, now - maxStale * MILLI - maxStale * MILLI / 20);
     }
 }

@@ -17,14 +17,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client with one connection at a time. It sends commands in batches, of which several may be in flight, follows
- * {@code TRY} to other nodes, and abandons silent ones. It never repeats a command.
+ * A simulated client that pipelines batches of commands on one connection, follows {@code TRY} redirections, and leaves
+ * nodes that do not reply. It never retries a command.
  */
 public final class SimClient extends ReconnectingClient {
     private static final long PATIENCE = 3_000 * MILLI;
     private static final int MOST_OUTSTANDING = 24;
 
-    /** Represents a command that changes the connection's read settings. */
+    /** The placeholder, among the outstanding operations, for a command that changes the connection's read settings. */
     private static final ClientOperation SETTING =
             new ClientOperation(0, 0, ClientOperation.Kind.GET, 0, 0, Consistency.LOW, 0);
 
@@ -45,7 +45,7 @@ public final class SimClient extends ReconnectingClient {
         this.profile = profile;
     }
 
-    /** From now on, sends only one last write, which must succeed. */
+    /** Makes the client send only one last write, which must succeed. */
     public void finish() {
         quiet = true;
     }
@@ -55,7 +55,7 @@ public final class SimClient extends ReconnectingClient {
         return finished;
     }
 
-    /** Disconnects without waiting for answers, and reconnects to another node. */
+    /** Disconnects without waiting for replies; the client later reconnects to a random node. */
     public boolean hangUp() {
         if (connection() != null) {
             world.trace(-1, name + " hangs up");
@@ -150,7 +150,7 @@ public final class SimClient extends ReconnectingClient {
             }
             if (operation == SETTING) {
                 if (!"OK".equals(reply.text())) {
-                    world.violated("answers", "how to read is answered " + reply);
+                    world.violated("answers", "RAFT READ is answered with" + reply);
                 }
                 continue;
             }

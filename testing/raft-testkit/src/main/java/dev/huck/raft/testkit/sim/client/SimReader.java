@@ -19,8 +19,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that only reads, with a staleness bound. So it is not redirected to the leader, and may stay at a node that
- * lags. It reads in bursts, to check that a node does not use the leader's answer for one read for the next.
+ * A simulated client that only reads, with a staleness bound, so it is not redirected to the leader and may stay at a
+ * lagging node. It reads in bursts, to check that a node does not reuse the leader's read index from one read for the
+ * next read.
  */
 public final class SimReader implements SimConnection.Peer {
     private static final long MILLI = 1_000_000L;
@@ -32,7 +33,7 @@ public final class SimReader implements SimConnection.Peer {
     private final Workload workload;
     private final SimRandom random;
     private final int number;
-    /** Reads without an answer. */
+    /** The reads that have no reply yet. */
     private final Deque<ClientOperation> outstanding = new ArrayDeque<>();
 
     private @Nullable SimConnection connection;
@@ -126,7 +127,7 @@ public final class SimReader implements SimConnection.Peer {
             if (!settingAnswered) {
                 settingAnswered = true;
                 if (!"OK".equals(reply.text())) {
-                    world.violated("answers", "how to read is answered " + reply);
+                    world.violated("answers", "RAFT READ is answered with" + reply);
                 }
                 continue;
             }

@@ -18,9 +18,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that repeats commands. It writes in a session, loses many of the replies, and repeats commands without an
- * answer at any node, until it gets one or is told that its session has ended. It never waits for earlier attempts, so
- * several attempts of a command may be in progress.
+ * A simulated client that writes in a client session, drops many of the replies, and retries unanswered commands at any
+ * node until it gets a reply or learns that its session has ended. It never waits for earlier attempts, so several
+ * attempts of a command may be in progress.
  */
 public final class SimSessionClient extends ReconnectingClient {
     private static final long PATIENCE = 1_500 * MILLI;
@@ -28,13 +28,13 @@ public final class SimSessionClient extends ReconnectingClient {
     private final Workload workload;
     private final Profile profile;
 
-    /** Numbered commands without an answer, oldest first. */
+    /** The session's commands that have no reply yet, oldest first. */
     private final Deque<ClientOperation> unanswered = new ArrayDeque<>();
-    /** Commands that were answered before an earlier one. */
+    /** Commands that were answered while an earlier command was still unanswered. */
     private final Set<ClientOperation> answered = new HashSet<>();
     /** Commands of which an attempt may have been executed. */
     private final Set<ClientOperation> doubtful = new HashSet<>();
-    /** The commands for which replies are expected on this connection; null for the opening of the session. */
+    /** The commands whose replies are expected on this connection; a null operation stands for opening the session. */
     private final Deque<Sent> sent = new ArrayDeque<>();
 
     private List<ClientOperation> numbered = new ArrayList<>();
@@ -54,7 +54,7 @@ public final class SimSessionClient extends ReconnectingClient {
         this.profile = profile;
     }
 
-    /** From now on, loses no replies, and sends only one last write, which must succeed. */
+    /** Makes the client stop dropping replies, and send only one last write, which must succeed. */
     public void finish() {
         quiet = true;
     }
@@ -183,7 +183,10 @@ public final class SimSessionClient extends ReconnectingClient {
         }
     }
 
-    /** Once faults are over it has a deadline, which it could miss by trying nodes at random. */
+    /**
+     * Chooses the next node from an error reply. After the faults the client has a deadline, which it could miss by
+     * trying nodes at random.
+     */
     private void chooseNextNode(int asked, SimReply reply) {
         String text = String.valueOf(reply.text());
         if (text.startsWith("BUSY session ") || text.startsWith("GAP ")) {
@@ -206,7 +209,7 @@ public final class SimSessionClient extends ReconnectingClient {
         return true;
     }
 
-    /** Handles the answer to an attempt; returns false if the command has to be repeated. */
+    /** Handles the reply to an attempt; returns false if the command has to be retried. */
     private boolean answer(ClientOperation operation, SimReply reply) {
         if (world.isTraced()) {
             world.trace(-1, name + " learns of #" + operation.id + " " + reply.text());
@@ -233,8 +236,8 @@ public final class SimSessionClient extends ReconnectingClient {
     }
 
     /**
-     * The session has ended, so none of its commands will be executed any more. Whether attempts without an answer were
-     * executed is unknown.
+     * Handles the end of the session. None of its commands will be executed later, but unanswered attempts may already
+     * have been executed.
      */
     private void gone() {
         for (ClientOperation operation : unanswered) {

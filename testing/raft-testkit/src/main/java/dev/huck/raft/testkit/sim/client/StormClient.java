@@ -14,11 +14,14 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
-/** Sends a user's commands, follows redirections, and only requires that every command is answered in the end. */
+/**
+ * A simulated client that sends a user's commands and follows redirections. It only checks that every command is
+ * eventually answered.
+ */
 public final class StormClient extends ReconnectingClient {
-    /** Receives the outcomes of commands, except for refused ones. */
+    /** Receives the outcomes of all commands that were not refused. */
     public interface History {
-        /** Ignores the outcomes. */
+        /** A history that ignores all outcomes. */
         History NONE = new History() {
             @Override
             public void answered(Command command, long called, long returned, String answer) {}
@@ -29,10 +32,13 @@ public final class StormClient extends ReconnectingClient {
 
         void answered(Command command, long called, long returned, String answer);
 
-        /** It may have taken effect, or may still do so. */
+        /** Records a command that got no reply, and that may have taken effect or may still do so. */
         void unanswered(Command command, long called);
 
-        /** Whether a node that runs has to answer it soon, whatever else happens; then a client may insist on that. */
+        /**
+         * Returns whether a running node must answer the command within a bounded time, so that a client may keep
+         * waiting for the reply.
+         */
         default boolean endsByItself(Command command) {
             return false;
         }
@@ -41,7 +47,7 @@ public final class StormClient extends ReconnectingClient {
     private record Pending(Command command, long called) {}
 
     private static final long PATIENCE = 3_000 * MILLI;
-    /** How long anything may take once all faults are over. */
+    /** The longest time that a reply may take once all faults are over. */
     private static final long LONGEST = 12_000 * MILLI;
 
     private final Profile profile;
@@ -49,7 +55,7 @@ public final class StormClient extends ReconnectingClient {
     private final SimRandom content;
     private final SimRandom patience;
     private final History history;
-    /** Whether it stays until all is answered, if that has to happen. */
+    /** Whether the client stays connected until all commands that must be answered are answered. */
     private boolean insists;
 
     private final Deque<Pending> outstanding = new ArrayDeque<>();
@@ -111,7 +117,10 @@ public final class StormClient extends ReconnectingClient {
         schedule(quiet ? 300 * MILLI : MILLI + random.exponential(profile.thinkNanos));
     }
 
-    /** Whether it insists on an answer, and the node can give one. That must not last long once all faults are over. */
+    /**
+     * Returns whether the client keeps waiting for a reply from a live node. Reports a violation if the reply is
+     * overdue after all faults are over.
+     */
     private boolean goesOnWaiting() {
         boolean must =
                 insists && isServerAlive() && outstanding.stream().allMatch(each -> history.endsByItself(each.command));
@@ -187,7 +196,7 @@ public final class StormClient extends ReconnectingClient {
         }
     }
 
-    /** Unanswered commands may have taken effect; later answers are ignored. */
+    /** Records the outstanding commands as unanswered; later replies to them are ignored. */
     @Override
     void onDisconnected() {
         outstanding.forEach(lost -> history.unanswered(lost.command, lost.called));

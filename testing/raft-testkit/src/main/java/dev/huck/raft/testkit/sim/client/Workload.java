@@ -26,7 +26,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The clients' work in a run: creates their commands, records the outcomes, and checks them. */
+/**
+ * The clients' workload on the integer registers of a run: creates the commands, records their outcomes, and checks
+ * them.
+ */
 public final class Workload {
     private static final long SEARCH_STEPS = 200_000;
     private static final Pattern REFUSAL = Pattern.compile("(TRY|CLUSTERDOWN|BUSY|MACHINE) ");
@@ -59,7 +62,7 @@ public final class Workload {
         return done;
     }
 
-    /** Creates a client's next operation. It is recorded, so it must be sent. */
+    /** Creates and records a client's next operation, which the caller must then send. */
     ClientOperation next(int connection, @Nullable Reading reading) {
         if (random.chance(profile.reads)) {
             Reading how = reading == null ? new Reading(profile.consistency, -1, 0) : reading;
@@ -75,29 +78,29 @@ public final class Workload {
         return next(connection, kind == 0 ? Kind.SET : kind == 1 ? Kind.INCR : Kind.APPEND, key);
     }
 
-    /** Additional bytes in a command, without meaning. */
+    /** Returns the number of padding bytes to add to a command. */
     int ballast() {
         return profile.happens(random, FaultKind.LARGE_COMMAND) ? 1 + random.nextInt(20_000) : 0;
     }
 
-    /** Creates a write. It is recorded, so it must be sent. */
+    /** Creates and records a write, which the caller must then send. */
     ClientOperation nextWrite(int connection) {
         return next(connection, Kind.SET, 0);
     }
 
-    /** Creates a write with the client's own random generator. It is recorded, so it must be sent. */
+    /** Creates and records a write with the client's own random generator; the caller must then send the write. */
     ClientOperation nextWriteOfAnyKind(int connection, SimRandom own) {
         int kind = own.nextInt(3);
         int key = kind + 3 * own.nextInt(SimMachine.KEYS / 3);
         return next(connection, kind == 0 ? Kind.SET : kind == 1 ? Kind.INCR : Kind.APPEND, key);
     }
 
-    /** Creates a read with the client's own random generator. It is recorded, so it must be sent. */
+    /** Creates and records a read with the client's own random generator; the caller must then send the read. */
     ClientOperation nextRead(int connection, Reading reading, SimRandom own) {
         return get(connection, reading, own.nextInt(SimMachine.KEYS));
     }
 
-    /** Records a client session for the final check: its writes in the order of their numbers. */
+    /** Registers a client session's writes, in the order of their sequence numbers, for the final check. */
     void session(List<ClientOperation> numbered) {
         sessions.add(numbered);
     }
@@ -120,19 +123,20 @@ public final class Workload {
         return operation;
     }
 
-    /** Returns the highest position that any client has seen. */
+    /** Returns the highest log position that any client has seen. */
     long shown() {
         return realTime.shown();
     }
 
-    /** Records an answer. */
+    /** Records and checks the reply to an operation. */
     void answered(ClientOperation operation, SimReply reply) {
         operation.returned = world.now();
         if (reply.bytes() != null && reply.bytes().length == 16) {
             java.nio.ByteBuffer in = java.nio.ByteBuffer.wrap(reply.bytes());
             long position = in.getLong();
             if (position < 0) {
-                // The machine's memory was corrupted. {@code Corruption} decides which wrong results are allowed.
+                // The state machine's memory was corrupted. {@code StateCorruption} decides which wrong results are
+                // allowed.
                 operation.outcome = Outcome.UNKNOWN;
                 return;
             }
@@ -164,12 +168,12 @@ public final class Workload {
         return Outcome.UNKNOWN;
     }
 
-    /** Stops checking. */
+    /** Stops checking replies. */
     public void close() {
         closed = true;
     }
 
-    /** Checks the history once everything is finished. */
+    /** Checks the whole history once all clients have finished. */
     public void judge() {
         if (closed) {
             return;
@@ -204,7 +208,7 @@ public final class Workload {
                 order.add(seen);
             }
         }
-        // The order in the log nearly always proves it; otherwise a search is needed.
+        // The order in the log nearly always proves linearizability; otherwise a search is needed.
         order.sort(Comparator.<Operation<ClientOperation, Long>>comparingLong(this::place)
                 .thenComparing(seen -> !seen.input().isWrite()));
         Numbers model = new Numbers();
@@ -214,13 +218,13 @@ public final class Workload {
         }
     }
 
-    /** Returns where in the log an operation took effect; 0 if it did not. */
+    /** Returns the log position at which an operation took effect; 0 if it had no effect. */
     private long place(Operation<ClientOperation, Long> seen) {
         ClientOperation operation = seen.input();
         return operation.isWrite() ? applied.positionOf(operation.id) : operation.position;
     }
 
-    /** One key's number. */
+    /** The sequential model of one key's integer value. */
     private static final class Numbers implements Model<Long, ClientOperation, Long> {
         @Override
         public Long initial() {

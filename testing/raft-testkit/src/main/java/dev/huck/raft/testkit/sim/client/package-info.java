@@ -1,2 +1,2 @@
-/** Clients that remember what they asked and were told, and judge it. */
+/** Simulated clients, which record their requests and replies and check those histories. */
 package dev.huck.raft.testkit.sim.client;

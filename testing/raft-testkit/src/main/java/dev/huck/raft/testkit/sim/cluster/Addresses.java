@@ -8,7 +8,9 @@ import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Moves machines to other addresses, and tells their nodes where to find the others. */
+/**
+ * Moves simulated hosts to new network addresses, and gives their nodes a join address at which to find the cluster.
+ */
 public final class Addresses {
     private static final long MICRO = 1_000L;
 
@@ -22,15 +24,15 @@ public final class Addresses {
         this.invariants = invariants;
     }
 
-    /** A node is stopped, and starts at another address. */
+    /** Stops a node and restarts it at a new address. */
     public void move(SimHost host, SimRandom choice) {
         if (host.isReverted()) {
-            return; // An old copy keeps running until it is told so.
+            return; // A node restored from an old copy keeps running until the cluster rejects it.
         }
         SimHost leader = cluster.leader();
         SimHost other = leader != null && leader != host ? leader : another(host);
         if (other != null) {
-            host.join(other.address()); // Its log may only have old addresses.
+            host.join(other.address()); // The node's log may contain only outdated addresses.
         }
         cluster.crash(host, false);
         String from = host.address();
@@ -41,7 +43,8 @@ public final class Addresses {
     }
 
     /**
-     * All nodes are stopped, and start at other addresses. Nodes are told that of one voter, and this one is told another's.
+     * Stops all nodes and restarts them at new addresses. Every node is given the new address of one voter, and that
+     * voter is given the address of another voter.
      */
     public boolean moveAll(SimRandom choice) {
         SimHost leader = cluster.leader();
@@ -56,7 +59,7 @@ public final class Addresses {
                                 && host.equals(invariants.host(member.storeId()))))
                 .toList();
         if (voters.size() < 2) {
-            return false; // There is no other address to name.
+            return false; // There is no second voter whose address could be given.
         }
         int place = choice.nextInt(voters.size());
         SimHost known = voters.get(place);
@@ -69,9 +72,9 @@ public final class Addresses {
             world.trace(host.number(), "moves to " + host.address());
         }
         for (SimHost host : cluster.hosts()) {
-            // This includes nodes that are not members yet, as they may be added before they learn of it.
+            // This includes nodes that are not members yet, because they may be added before they learn of it.
             host.join((host == known ? another : known).address());
-            if (host.process() != null) { // Otherwise it was never told to join, and would create another cluster.
+            if (host.process() != null) { // A host that never ran a node was never told to join, and would create another cluster.
                 cluster.startIn(choice.nextLong(1_000_000 * MICRO), host);
             }
         }
@@ -79,8 +82,8 @@ public final class Addresses {
     }
 
     /**
-     * Whether the configuration has everybody's current address. If two nodes move at once without being told, neither
-     * finds the other.
+     * Returns whether the committed configuration has every member's current address. If two nodes move at once without
+     * a join address, neither finds the other.
      */
     public boolean isFoundByAll(CoreView leader) {
         Configuration current = leader.configuration();
@@ -92,8 +95,8 @@ public final class Addresses {
     }
 
     /**
-     * There is no leader, and some nodes may only know the address of a machine without data. The operator tells them
-     * another one.
+     * Restarts with a better join address each node whose join address belongs to a host without data. The operator
+     * does this when there is no leader.
      */
     public void tellOthers() {
         for (SimHost host : cluster.hosts()) {

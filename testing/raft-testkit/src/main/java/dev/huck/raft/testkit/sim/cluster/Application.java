@@ -5,33 +5,34 @@ import dev.huck.raft.testkit.sim.machine.MachineTrouble;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
 
-/** The application of a simulated cluster: its machine, its clients, and what they can expect. */
+/** The application that a simulated cluster runs: its state machine, its clients, and the checks of their replies. */
 public interface Application {
-    /** Creates a machine for a process. */
+    /** Creates a state machine for a process. */
     Machine machine(SimProcess process, MachineTrouble trouble);
 
-    /** Whether a process's current machine has applied as much as any other. */
+    /** Whether a process's current state machine has applied as many commands as any other replica. */
     boolean isUpToDate(SimProcess process);
 
     /** Starts the clients. */
     public void start();
 
-    /** From now on, each client sends only one last command, which must succeed. */
+    /** Makes each client send only one last command, which must succeed. */
     public void finish();
 
     /** Whether all clients have received their last answer. */
     public boolean isFinished();
 
-    /** Disconnects one of the clients without waiting for answers. */
+    /** Disconnects a random client without waiting for its replies. */
     boolean hangUp(SimRandom random);
 
-    /** Checks everything once all is finished. */
+    /** Runs the final checks once all clients have finished. */
     public void judge();
 
     /**
-     * Checks all answers so far, because some data, and with it the order in the log, may be lost afterwards.
+     * Prepares for a loss of committed entries: checks all replies so far, because the log that orders them may be lost
+     * afterwards.
      *
-     * @return false if the clients could not go on after that
+     * @return false if this application's checks cannot continue after such a loss
      */
     boolean expectsLoss();
 

@@ -14,23 +14,27 @@ import dev.huck.raft.testkit.sim.world.SimWorld;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Corrupts the memory of one machine once in a run, and checks that the nodes report it correctly.
+ * Corrupts the memory of one state machine once in a run, and checks that the nodes report the divergence correctly.
  *
- * <ul>   <li>Nobody is accused but the node with that machine, and nothing is found while no result was another one.
- * <li>The first entry with another result is named, where a node says that it is the first, and none before it
- * otherwise.   <li>Once that node has found that it stands alone, its machine gives no wrong result any more, at no
- * consistency: the       turn in which its machine hears of it is the last that may. What it answered before is not
- * taken back.   <li>In a healed cluster in which a majority of voters is right, a machine that gave another result is
- * found; it is then       right again, or empty and let in anew. </ul>
+ * <ul><li>Only the node with the corrupted state machine is blamed, and no divergence is reported while all results are
+ * equal.
+ * <li>A report that claims to be exact names the first entry with a different result; other reports name no earlier
+ *     entry. <li>Once the corrupted node has learned that it is the one that differs, its state machine returns no more
+ *     wrong results, at any consistency level, except in the batch in which it learns this. Earlier replies are not
+ *     retracted. <li>In a healed cluster in which a majority of voters is correct, a state machine that returned a
+ *     different result is detected; the node is then rebuilt, or wiped and readmitted. </ul>
  *
- * What no result of a write has shown is not looked for. A wrong state that others get in a snapshot before it is found
- * is more than can be told, with three nodes: so that does not happen here.
+ * A corruption that has not changed the result of any write need not be detected. If other nodes received the corrupted
+ * state in a snapshot before its detection, three nodes could not tell which state is right, so the simulator drops
+ * such snapshots.
  */
 public final class Corruption {
     private static final long MILLI = 1_000_000L;
-    /** The next command must arrive within this time, as the conditions for the corruption may not hold later. */
+    /**
+     * The next command must arrive within this time, because the preconditions for the corruption may not hold later.
+     */
     private static final long ARMED = 500 * MILLI;
-    /** Longer than it takes to rebuild a machine. */
+    /** After this time a node has failed to rebuild its state machine; a rebuild takes less. */
     private static final long GIVEN_UP = 4_000 * MILLI;
 
     private final SimWorld world;
@@ -39,22 +43,25 @@ public final class Corruption {
     private long armedUntil;
     private boolean isTurned;
     private boolean isKept;
-    /** The first entry with a wrong result; 0 for none. */
+    /** The index of the first entry with a wrong result; 0 for none. */
     private long first;
-    /** Whether any node has found a difference. */
+    /** Whether any node has detected a divergence. */
     private boolean isSeen;
-    /** The machine that was found to be wrong. */
+    /** The state machine that was detected as diverged. */
     private @Nullable Object found;
 
     private long foundAt;
-    /** The event in which that machine may have given wrong results for the last time. */
+    /** The last event in which the diverged state machine may still return wrong results. */
     private long lastEvent;
 
     Corruption(SimWorld world) {
         this.world = world;
     }
 
-    /** Corrupts this machine at the next command that it applies, unless a machine was corrupted before. */
+    /**
+     * Corrupts this host's state machine at the next command that it applies, unless a state machine was already
+     * corrupted in this run.
+     */
     public void arm(SimHost host, SimRandom random) {
         if (!isTurned) {
             victim = host;
@@ -63,7 +70,7 @@ public final class Corruption {
         }
     }
 
-    /** Called when a command is applied; returns how to corrupt the machine. */
+    /** Called when a command is applied; returns how to corrupt the state machine. */
     Flip flip(SimProcess process, long position) {
         if (!isArmed() || process.host() != victim) {
             return Flip.NONE;
@@ -73,7 +80,10 @@ public final class Corruption {
         return armed;
     }
 
-    /** A machine has returned a wrong result. */
+    /**
+     * Records that a state machine has returned a wrong result, which is a violation once its node knows of the
+     * divergence.
+     */
     void wrong(SimProcess process, SimMachine machine, long position, boolean isWrite) {
         if (isWrite && first == 0) {
             first = position >> 16;
@@ -92,7 +102,7 @@ public final class Corruption {
         }
     }
 
-    /** A node has sent an event to its listener. */
+    /** Checks an event that a node has sent to its listener. */
     void heard(SimProcess process, NodeEvent event) {
         SimHost host = process.host();
         if (event instanceof NodeEvent.Diverged diverged) {
@@ -127,7 +137,7 @@ public final class Corruption {
         }
     }
 
-    /** Whether a machine has a wrong state, in memory or in a snapshot. */
+    /** Whether a host has corrupted state, in memory or in a snapshot. */
     boolean isOn(SimHost host) {
         if (!isTurned || host != victim) {
             return false;
@@ -141,7 +151,10 @@ public final class Corruption {
                 || host.disk().names().stream().anyMatch(name -> host.disk().contains(name, SimMachine.WRONG));
     }
 
-    /** Whether any machine has, or will with its next command: what begins now may end after that. */
+    /**
+     * Whether any host has corrupted state or will have it after its next command; a fault that begins now may outlast
+     * that command.
+     */
     public boolean isSomewhere() {
         return victim != null && (isOn(victim) || isArmed());
     }
@@ -151,9 +164,9 @@ public final class Corruption {
     }
 
     /**
-     * Whether a machine is wrong and the others have to notice it.
+     * Whether a host's state machine has returned a wrong result that the other nodes must detect.
      *
-     * @param told whether a majority of the voters is right
+     * @param told whether a majority of the voters is correct
      */
     boolean mustBeFound(SimHost host, boolean told) {
         SimProcess process = host.process();
@@ -164,14 +177,14 @@ public final class Corruption {
                 && machine.isWrong();
     }
 
-    /** Whether a difference was found and this machine is the wrong one. */
+    /** Whether a divergence was detected and this host has the corrupted state machine. */
     public boolean isSeenOn(SimHost host) {
         return isSeen && mustBeFound(host, true);
     }
 
     /**
-     * Returns a node that knows that its machine is wrong and can't rebuild it. The operator has to empty its
-     * directory.
+     * Returns a host whose node knows that its state machine is corrupted and can't rebuild it, or null. The operator
+     * has to empty that node's directory.
      */
     @Nullable
     public SimHost givenUp() {
@@ -180,7 +193,7 @@ public final class Corruption {
         return host != null && isLate && mustBeFound(host, true) && host.isUp() ? host : null;
     }
 
-    /** Whether a frame contains a piece of a wrong snapshot. */
+    /** Whether a frame contains a chunk of a corrupted snapshot. */
     boolean wouldSpread(SimProcess sender, byte[] frame) {
         if (!isTurned || sender.host() != victim) {
             return false;
@@ -202,8 +215,8 @@ public final class Corruption {
     }
 
     /**
-     * Whether other nodes need this machine's snapshot, which is wrong and therefore not delivered. Another leader has
-     * to send them one.
+     * Whether other nodes need this host's snapshot, which is corrupted and therefore not delivered. Another leader has
+     * to send them a snapshot.
      */
     public boolean keepsSnapshot(SimHost host) {
         return isKept && isOn(host);

@@ -9,8 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many machines may lose data at once: the others always have to be a quorum. Otherwise acknowledged data
- * could be lost, which no system can prevent.
+ * Limits how many hosts may lose data at once: the remaining hosts must always form a quorum. Otherwise acknowledged
+ * data could be lost, which no system can prevent.
  */
 public final class FaultBudget {
     private final List<SimHost> hosts;
@@ -25,26 +25,26 @@ public final class FaultBudget {
         this.corruption = corruption;
     }
 
-    /** A membership change is requested from a process. */
+    /** Records that a membership change was requested from a process. */
     public void changes(SimProcess process) {
         changing.removeIf(other -> !other.isAlive());
         changing.add(process);
     }
 
-    /** It has answered. */
+    /** Records that a process has answered the request for a membership change. */
     public void hasChanged(SimProcess process) {
         changing.remove(process);
     }
 
-    /** Whether the members may change at any moment. */
+    /** Whether a membership change is pending, so that the members may change at any moment. */
     public boolean isChanging() {
         return changing.stream().anyMatch(SimProcess::isAlive);
     }
 
-    /** Whether a machine may lose acknowledged data. */
+    /** Whether a host is allowed to lose acknowledged data now. */
     boolean mayForget(SimHost host) {
         if (isChanging()) {
-            return host.isSuspect(); // After the change, the cluster may depend on it.
+            return host.isSuspect(); // After the change, the quorum may depend on this host.
         }
         // A process that crashed during its start has no core, but its node may know the newest configuration.
         Configuration last = host.configuration();
@@ -65,8 +65,8 @@ public final class FaultBudget {
     }
 
     /**
-     * Whether a machine may lose its whole log. A node that has lost a few entries may lose more, but it still votes, and one without
-     * a log does not.
+     * Whether a host is allowed to lose its whole log. This is stricter than losing entries, because a node that has
+     * lost a few entries still votes, and a node without a log does not.
      */
     boolean mayLoseLog(SimHost host) {
         Configuration last = host.configuration();
@@ -79,8 +79,8 @@ public final class FaultBudget {
     }
 
     /**
-     * Includes the machine's own core if it has just crashed, as it may have been the only one to know the newest
-     * configuration.
+     * Returns the core of a running process. Also returns the given host's core if it has just crashed, because it may
+     * be the only one that knows the newest configuration.
      */
     private static @Nullable CoreView coreOf(SimHost each, SimHost host) {
         SimProcess process = each.process();
@@ -94,7 +94,7 @@ public final class FaultBudget {
                     && other != host
                     && !other.isSuspect()
                     && !other.isDamaged()
-                    && !corruption.isOn(other); // Other nodes must not get the state of a wrong machine.
+                    && !corruption.isOn(other); // Other nodes must not recover from a corrupted state machine.
         });
     }
 }

@@ -7,7 +7,7 @@ import dev.huck.raft.core.wire.FrameException;
 import dev.huck.raft.core.wire.PeerCodec;
 import java.util.List;
 
-/** Makes a frame readable. */
+/** Formats a peer frame as readable text for the trace. */
 final class FrameNames {
     private FrameNames() {}
 

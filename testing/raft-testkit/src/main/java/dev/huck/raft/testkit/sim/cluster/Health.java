@@ -7,7 +7,7 @@ import dev.huck.raft.testkit.sim.profile.Profile;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 
-/** Checks the state of the cluster: whether it has a leader, agrees, and has all its data. */
+/** Answers questions about the simulated cluster: whether it has a leader, has converged, and has all its data. */
 public final class Health {
     private final SimCluster cluster;
     private final Profile profile;
@@ -21,7 +21,7 @@ public final class Health {
         this.corruption = corruption;
     }
 
-    /** Whether all nodes are voters and none is recovering. */
+    /** Whether all nodes are running voters with intact data, and none is recovering. */
     public boolean isWhole() {
         for (SimHost host : cluster.hosts()) {
             CoreView core = cluster.core(host);
@@ -57,7 +57,10 @@ public final class Health {
         return 2 * following > voters;
     }
 
-    /** Whether there is a leader, its configuration has no pending changes, and all members have the same log. */
+    /**
+     * Whether there is a leader, its configuration has no pending changes, and all members have the same log and have
+     * applied it.
+     */
     public boolean isConverged() {
         SimHost leader = cluster.leader();
         CoreView core = leader == null ? null : cluster.core(leader);
@@ -92,8 +95,8 @@ public final class Health {
     }
 
     /**
-     * Whether a majority of voters, and more than one node, can tell that a machine is wrong. Nodes that are gone don't
-     * count.
+     * Whether a majority of voters, and more than one node, are available to detect that a host's state machine has
+     * diverged. Nodes that are permanently down don't count.
      */
     private boolean isTold(SimHost host, Configuration configuration) {
         long voters = 0;
@@ -112,8 +115,9 @@ public final class Health {
     }
 
     /**
-     * How long the largest snapshot takes to get to a node: piece after piece, and three frames for each, as the leader has
-     * another member send it. A list that has grown for half a minute, in the smallest pieces, on a slow network: 18 seconds.
+     * Estimates how long the largest snapshot takes to reach a node. Chunks are sent one at a time, and each needs
+     * three frames when the leader delegates the transfer to another member. The worst case is 18 seconds: a list that
+     * has grown for half a minute, in the smallest chunks, on a slow network.
      */
     public long snapshotNanos() {
         long largest = 0;
@@ -126,18 +130,18 @@ public final class Health {
         return (largest / profile.limits.chunkBytes() + 1) * 3 * (profile.minDelay + profile.meanDelay);
     }
 
-    /** Whether some machine has the disks with this store, and nothing on them is damaged. */
+    /** Whether some host has the disks with this store id, and no data on them is damaged. */
     public boolean hasWholeStore(long storeId) {
         SimHost host = invariants.host(storeId);
         return invariants.hasWholeStore(storeId) && (host == null || !corruption.isOn(host));
     }
 
-    /** Whether some machine has the disks with this store. */
+    /** Whether some host has the disks with this store id. */
     public boolean hasStore(long storeId) {
         return invariants.hasStore(storeId);
     }
 
-    /** What each node looks like, for people. */
+    /** Describes the state of each node, for failure messages. */
     public String picture() {
         StringBuilder text = new StringBuilder();
         for (SimHost host : cluster.hosts()) {

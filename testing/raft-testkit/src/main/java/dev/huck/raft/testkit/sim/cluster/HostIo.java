@@ -13,10 +13,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/** The duration and failures of a process's I/O, depending on the state of its disk. */
+/** Decides the duration and the failures of a process's I/O operations, depending on the state of its host's disk. */
 final class HostIo implements IoCost {
     private static final long MICRO = 1_000L;
-    /** Longer than any run. */
+    /** A duration that is longer than any run. */
     private static final long FOR_EVER = 86_400_000_000L * MICRO;
 
     private final SimWorld world;
@@ -27,11 +27,9 @@ final class HostIo implements IoCost {
     private final LongUnaryOperator untilCalm;
 
     /**
-     * Creates the I/O of a process.
-     *
-     * @param random the generator for all disks
+     * @param random the random generator shared by all disks
      * @param calm whether faults have ended
-     * @param untilCalm limits a time to the end of the faults
+     * @param untilCalm caps a duration so that it ends with the faults
      */
     HostIo(
             SimWorld world,
@@ -89,7 +87,7 @@ final class HostIo implements IoCost {
     @Override
     public @Nullable IOException syncFails(IoGate.Device device) {
         if (device == IoGate.Device.LOG && process.node() == null) {
-            return null; // Not during a start, after which the log is rewritten.
+            return null; // No sync of the log fails during a start, after which the log is rewritten.
         }
         return noted(process.host().trouble().sync(device));
     }

@@ -34,17 +34,25 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the invariant checks after every event: on what a node wrote, and on the state of its core. */
+/**
+ * Runs the invariant checks after every event, on the entries that a node wrote and on the state of its consensus core.
+ */
 public final class Invariants implements SimLog.Observer {
-    /** Three minimum election timeouts: for a completed round of catching up, the current one, and the transfer. */
+    /**
+     * How far a promoted voter may lag: three minimum election timeouts, for a completed catch-up round, the current
+     * round, and the transmission.
+     */
     private static final long CATCH_UP_NANOS = 3 * 600_000_000L;
 
     /**
-     * A leader continues for the minimum election timeout after it last heard from a quorum. Its clock may be fast, and
-     * its timers late.
+     * How long a leader may lead without hearing from a quorum: the minimum election timeout, plus allowances for clock
+     * drift and late timers.
      */
     private static final long CONTACT_NANOS = 2_400_000_000L;
-    /** The same, measured from when the answers were requested: the minimum plus the maximum timeout. */
+    /**
+     * How long a leader may lead after a quorum's latest messages were sent: the minimum plus the maximum election
+     * timeout, plus allowances.
+     */
     private static final long NEWS_NANOS = 3_000_000_000L;
 
     private final SimWorld world;
@@ -64,10 +72,13 @@ public final class Invariants implements SimLog.Observer {
     private final LeaseSafety leases;
     private final AppliedHistory applied;
     private final Map<Long, SimHost> stores = new HashMap<>();
-    /** Lost data still counts as acknowledged, as the remaining nodes are enough to preserve it. */
+    /**
+     * The lost disks by store id. Their entries still count as acknowledged, because the remaining nodes are enough to
+     * preserve them.
+     */
     private final Map<Long, Lost> lost = new HashMap<>();
 
-    /** By process number. */
+    /** The checks of each process, by process number. */
     private final List<@Nullable Watched> watched = new ArrayList<>();
 
     /** The contents of a lost disk, including entries that it had lost earlier. */
@@ -80,7 +91,7 @@ public final class Invariants implements SimLog.Observer {
         }
     }
 
-    /** The last known state of a process. */
+    /** The checks of one process, and its last known state. */
     private static final class Watched {
         final SeenCore core;
         final MonotonicProgress progress;
@@ -89,7 +100,7 @@ public final class Invariants implements SimLog.Observer {
         final QuorumContact contact;
         final QuorumContact news;
         final ReplicatedTime time;
-        /** When its latest event ended. The state of the core is from that time. */
+        /** When the process's latest event ended. The state of the core is from that time. */
         long busyUntil;
 
         long commit;
@@ -110,7 +121,7 @@ public final class Invariants implements SimLog.Observer {
     /**
      * Creates the checks of a run.
      *
-     * @param syncWindow how long an entry may stay unsynced, in nanoseconds; {@link Long#MAX_VALUE} forever
+     * @param syncWindow how long an entry may stay unsynced, in nanoseconds; {@link Long#MAX_VALUE} for no limit
      * @param leasesHold whether clocks are accurate enough for leases
      */
     public Invariants(SimWorld world, Durability durability, long syncWindow, boolean leasesHold) {
@@ -131,7 +142,9 @@ public final class Invariants implements SimLog.Observer {
         this.applied = new AppliedHistory(world::violated, committed);
     }
 
-    /** The first node lost its entries before syncing them or sending them to anyone. */
+    /**
+     * Resets the checks, because the first node lost its entries before syncing them or sending them to another node.
+     */
     void unfounded() {
         matching.unfounded();
         configurations.unfounded();
@@ -154,8 +167,8 @@ public final class Invariants implements SimLog.Observer {
     }
 
     /**
-     * Returns the last entry of a store, whatever the durability. Includes lost entries, as the leader can't know about
-     * them.
+     * Returns the last index of a store's log, synced or not. Includes lost entries, because the leader can't know that
+     * they are lost.
      */
     private long last(long storeId) {
         SimHost host = stores.get(storeId);
@@ -178,7 +191,7 @@ public final class Invariants implements SimLog.Observer {
         return gone != null && gone.vouchedFor(index, term);
     }
 
-    /** Returns the machine that has this store on its disks. */
+    /** Returns the host that has this store on its disks. */
     @Nullable
     SimHost host(long storeId) {
         return stores.get(storeId);
@@ -188,7 +201,7 @@ public final class Invariants implements SimLog.Observer {
         return stores.containsKey(storeId);
     }
 
-    /** Whether the machine with this store is gone forever. */
+    /** Whether the host with this store is permanently down. */
     boolean isGone(long storeId) {
         SimHost host = stores.get(storeId);
         return host != null && host.isGone();
@@ -204,7 +217,7 @@ public final class Invariants implements SimLog.Observer {
         return host != null && !host.isDamaged() && !host.isSuspect();
     }
 
-    /** A machine's disks are gone. */
+    /** Records that a host's disks were wiped. */
     void wiped(SimHost host) {
         stores.forEach((storeId, of) -> {
             if (of.equals(host)) {
@@ -214,7 +227,7 @@ public final class Invariants implements SimLog.Observer {
         stores.values().removeIf(host::equals);
     }
 
-    /** A frame has arrived at a process. */
+    /** Records that a frame has arrived at a process. */
     void heard(SimProcess process, SimProcess from, long left) {
         Watched known = watched(process);
         CoreView sender = from.core();
@@ -224,7 +237,7 @@ public final class Invariants implements SimLog.Observer {
         }
     }
 
-    /** A process continues after a pause. */
+    /** Records that a process has resumed after a pause. */
     void stoodStill(SimProcess process) {
         Watched known = watched(process);
         if (known != null) {
@@ -238,9 +251,9 @@ public final class Invariants implements SimLog.Observer {
     }
 
     /**
-     * An event has happened in a process.
+     * Runs the checks after an event in a process.
      *
-     * @param isCoreAtWork whether it may have changed the core
+     * @param isCoreAtWork whether the event may have changed the consensus core
      */
     // called after every event; a core replaces its configuration object when it changes
     @SuppressWarnings("ReferenceEquality")
@@ -257,7 +270,7 @@ public final class Invariants implements SimLog.Observer {
                 watched.add(null);
             }
             watched.set(process.number(), before);
-            if (process.host().isReverted()) { // An old copy has forgotten its votes, and the other nodes ignore it.
+            if (process.host().isReverted()) { // A node restored from an old copy has forgotten its votes, and the other nodes ignore it.
                 stores.putIfAbsent(running.storeId(), process.host());
             } else {
                 votes.started(running);
@@ -265,14 +278,15 @@ public final class Invariants implements SimLog.Observer {
             }
         }
         SeenCore core = before.core;
-        boolean isNews = (isFirst || isCoreAtWork) && core.look(); // Some checks depend on nothing else.
-        if (syncWindow < Long.MAX_VALUE && !process.isTroubled()) { // After an error it stops syncing and shuts down.
+        boolean isNews = (isFirst || isCoreAtWork) && core.look(); // Some checks only need to run when the core has changed.
+        if (syncWindow < Long.MAX_VALUE && !process.isTroubled()) { // After a disk error the node stops syncing and shuts down.
             SimLog log = process.host().log();
             before.window.observe(
                     process.host().awakeNanos(world.begun()), log.last().index(), log.durableLast());
         }
         before.busyUntil = world.now();
-        // One that has stopped, or does because its disk has failed, leads only by what is left of its core.
+        // A node that has stopped, or is stopping after a disk failure, is not checked: its core may still say that it
+        // leads.
         if (process.gateway() != null && !process.isTroubled()) {
             before.contact.observe(core, process.host().monotonic(world.begun()));
             before.news.observe(core, process.host().monotonic(world.begun()));
@@ -304,7 +318,7 @@ public final class Invariants implements SimLog.Observer {
             completeness.elected(core);
             configurations.observe(core);
             observeLease(process.host());
-            stores.values().forEach(this::observeLease); // Earlier leaders must not have a lease any more.
+            stores.values().forEach(this::observeLease); // The leases of earlier leaders must have ended.
         }
         if (core.role() == Role.LEADER) {
             observeLease(process.host());
@@ -337,11 +351,11 @@ public final class Invariants implements SimLog.Observer {
         }
     }
 
-    /** A process has crashed; its disks are still complete. */
+    /** Called when a process has crashed, before its unsynced data is lost. */
     void died(SimProcess process) {
         CoreView core = process.core();
         if (core != null) {
-            recovered(process, core); // This may have happened in its last event.
+            recovered(process, core); // The node may have finished recovering in its last event.
         }
     }
 
@@ -352,7 +366,10 @@ public final class Invariants implements SimLog.Observer {
         }
     }
 
-    /** A node that had lost data has finished recovering. It must have everything that was committed by then. */
+    /**
+     * Checks a node that had lost data and has finished recovering: its disk must hold every committed entry that it
+     * had acknowledged.
+     */
     private void remembers(SimHost host) {
         for (LogPosition at : host.forgotten()) {
             boolean isCommitted = at.index() <= committed.last() && committed.term(at.index()) == at.term();
@@ -367,7 +384,8 @@ public final class Invariants implements SimLog.Observer {
     }
 
     /**
-     * All machines have lost power at once. Entries that are on no disk are given up; all others must be preserved.
+     * Handles a power failure of all hosts at once. Committed entries that are on no disk are forgotten; all other
+     * committed entries must be preserved.
      *
      * @return the last committed entry that is preserved
      */

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checks a node's memory use after every event, and sometimes recounts it. */
+/** Checks a node's memory counters after every event, and periodically compares them with a recount. */
 final class MemoryWatch {
     /** Number of events between two recounts, which are slow. */
     private static final int COUNTED_EVERY = 64;
@@ -40,7 +40,7 @@ final class MemoryWatch {
     }
 
     /**
-     * Called after an event in a process. Skips processes that crashed or failed in the middle of a turn.
+     * Checks a process after an event. Skips processes that crashed or failed in the middle of an event-loop iteration.
      *
      * @param isCoreAtWork whether the event may have changed the core
      */
@@ -62,7 +62,7 @@ final class MemoryWatch {
         }
     }
 
-    /** All commands were answered or have timed out. */
+    /** Checks that the nodes hold no memory for commands once all commands were answered or have timed out. */
     void allIsAnswered(List<SimHost> hosts) {
         long last = hosts.stream()
                 .mapToLong(host -> committed(host.process()))
@@ -73,7 +73,7 @@ final class MemoryWatch {
             NodeHandle node = process == null || !process.isAlive() ? null : process.node();
             if (node != null) {
                 clients.isIdle(node.memory());
-                if (committed(process) == last) { // A removed node keeps what it last knew.
+                if (committed(process) == last) { // Only nodes that are up to date are checked: a removed node keeps the blocked commands that it last knew.
                     clients.nobodyWaits(node.memory());
                 }
             }

@@ -8,7 +8,7 @@ import dev.huck.raft.testkit.sim.world.SimDisk;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads node files without changing the disk. */
+/** Reads the node file (term, vote and identity) from a simulated disk without changing the disk. */
 final class NodeRecords {
     private NodeRecords() {}
 

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Chooses the options, versions and machine faults of a node that starts. */
+/** Chooses the options, versions and state machine faults of a simulated node that starts. */
 final class NodeSetup {
     private final Profile profile;
     private final Corruption corruption;
@@ -37,7 +37,7 @@ final class NodeSetup {
         this.compresses = world.random("compression").chance(0.3);
     }
 
-    /** Chooses the versions that a new machine begins with. */
+    /** Chooses the initial protocol and state machine versions of a new host. */
     void begin(SimHost host) {
         if (mixed) {
             host.protocolMax(versions.chance(0.7) ? 1 : 0);
@@ -46,9 +46,9 @@ final class NodeSetup {
     }
 
     /**
-     * Changes the versions of a node that restarts. The protocol is only ever upgraded while a node lacks log
-     * entries: without a leader it has to ask others for them, which the old protocol can neither do nor answer. The
-     * machine's commands can't be downgraded once they were used.
+     * Changes the versions of a node that restarts. While any node lacks log entries, the protocol is only upgraded:
+     * without a leader that node has to request the entries from its peers, and the old protocol can neither send nor
+     * answer such a request. The state machine's version is never downgraded, because its new commands may be in use.
      */
     void upgrade(SimHost host, List<SimHost> all) {
         if (mixed && host.isFormed()) {
@@ -85,7 +85,8 @@ final class NodeSetup {
                 .snapshotsFromMembers(profile.snapshotsFromMembers)
                 .checkInvariants(host.number() % 2 == 0)
                 .requestTimeout(Duration.ofSeconds(2))
-                // Less than clients wait for a reply, so that those at a node that finds no leader try another in time.
+                // Shorter than the clients' reply timeout, so that clients of a node that finds no leader try another
+                // node in time.
                 .leaderPatience(Duration.ofMillis(500))
                 .joinTimeout(Duration.ofHours(1))
                 .snapshotEveryBytes(profile.snapshotBytes)
@@ -99,7 +100,10 @@ final class NodeSetup {
         return options.build();
     }
 
-    /** The first node decides; the others get different options and must follow it. */
+    /**
+     * The first node's durability decides for the cluster. Some other nodes get a different option, and must adopt the
+     * cluster's.
+     */
     private Durability durability(SimHost host) {
         Durability other = profile.durability == Durability.LOW ? Durability.HIGH : Durability.LOW;
         boolean mayDecide = host.join() == null || host.expect() > 0;

@@ -10,7 +10,7 @@ import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Restarts machines with an old copy of their disks. */
+/** Restarts simulated hosts from an old copy of their disks. */
 public final class OldCopies {
     private static final long MICRO = 1_000L;
 
@@ -25,8 +25,8 @@ public final class OldCopies {
     }
 
     /**
-     * Restarts a node from an old copy of its disks, if all other nodes know a later incarnation. Others could not
-     * recognise it as a copy.
+     * Restarts a node from an old copy of its disks, but only if all other nodes know a later incarnation of it.
+     * Otherwise they could not recognise the old copy.
      */
     public boolean revert(SimHost host) {
         SimProcess process = host.process();
@@ -39,7 +39,7 @@ public final class OldCopies {
             return false;
         }
         if (!cluster.addresses().isFoundByAll(core)) {
-            return false; // The other nodes may only know this one's address.
+            return false; // The other nodes may know only this node's address.
         }
         NodeRecord copy = record(host, host.backup());
         for (SimHost other : cluster.hosts()) {
@@ -65,7 +65,7 @@ public final class OldCopies {
 
     private @Nullable NodeRecord record(SimHost host, SimDisk disk) {
         if (host.isRotten()) {
-            return null; // One copy of the file is damaged, and a crash may have damaged the other.
+            return null; // One copy of the node file is damaged, and a crash may have damaged the other copy.
         }
         try {
             return NodeRecords.read(disk);

@@ -13,8 +13,8 @@ import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.io.IOException;
 
 /**
- * Compares sent messages with the sender's disk: votes and acknowledged entries must be durable first (Raft §5.1,
- * figure 2).
+ * Compares sent messages with the sender's disk: a vote or an entry must be durable before a message acknowledges it
+ * (Raft §5.1, figure 2).
  */
 final class Promises {
     private final SimWorld world;
@@ -50,20 +50,23 @@ final class Promises {
 
     private void vote(SimProcess from, long voter, long term, long candidate) {
         if (from.host().isReverted()) {
-            return; // An old copy has forgotten its votes, and its messages don't count.
+            return; // A node restored from an old copy has forgotten its votes, and its messages don't count.
         }
         try {
             NodeRecord record = NodeRecords.read(from.host().disk());
             HardState durable = record == null ? new HardState(0, 0) : record.hardState();
             votes.left(voter, term, candidate, durable.term(), durable.vote());
         } catch (IOException e) {
-            if (!from.host().isRotten()) { // Else the file may have rotted between its sync and this frame.
+            if (!from.host().isRotten()) { // With injected bit rot, the file may have been damaged between its sync and this frame.
                 world.violated("votes are durable", "store " + voter + ": " + e.getMessage());
             }
         }
     }
 
-    /** Even if written entries count as durable, configurations and all entries before them have to be synced. */
+    /**
+     * Checks an acknowledgement of entries. Even below durability HIGH, configuration entries and all entries before
+     * them must be synced.
+     */
     private void acknowledged(SimProcess from, long match, Message message) {
         SimLog log = from.host().log();
         log.acknowledge(match);
@@ -78,7 +81,7 @@ final class Promises {
     }
 
     private void durable(SimProcess from, long match, Message message) {
-        // Checks the log first, as looking for snapshots is slow and rarely needed.
+        // The log is checked first, because looking for snapshots is slow and rarely needed.
         if (from.host().log().durableLast() < match && from.host().durableLast() < match) {
             world.violated(
                     "acknowledge after sync",

@@ -10,7 +10,7 @@ import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reduces the cluster to a bare quorum; all other nodes are gone forever. */
+/** Reduces the cluster to a bare quorum; all other nodes stay down or unreachable for the rest of the run. */
 public final class QuorumCore {
     private final SimWorld world;
     private final SimCluster cluster;
@@ -24,14 +24,16 @@ public final class QuorumCore {
         this.invariants = invariants;
     }
 
-    /** Chooses the nodes that stay and removes all others; returns false if the cluster is not ready for that. */
+    /**
+     * Chooses the nodes that stay and takes down all others; returns false if the cluster is not in a suitable state.
+     */
     public boolean keep(SimRandom choice) {
         SimHost leader = cluster.leader();
         CoreView core = leader == null ? null : cluster.core(leader);
         if (core == null
                 || cluster.budget()
-                        // A node that is gone because its disk hangs can still send messages, and would continue the
-                        // change.
+                        // A node that is taken down by a hanging disk can still send messages, and would continue the
+                        // membership change.
                         .isChanging()
                 || core.configuration().isJoint()
                 || !cluster.addresses().isFoundByAll(core)
@@ -61,7 +63,7 @@ public final class QuorumCore {
         world.trace(host.number(), "goes away for ever");
         host.goAway();
         if (profile.rate(FaultKind.HANG) > 0 && choice.nextBoolean()) {
-            host.trouble().stick(); // It is still connected to all others.
+            host.trouble().stick(); // The node stays connected to all other nodes.
             return;
         }
         if (choice.nextBoolean()) {

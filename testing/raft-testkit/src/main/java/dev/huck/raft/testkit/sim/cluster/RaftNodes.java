@@ -13,7 +13,7 @@ import dev.huck.raft.testkit.sim.world.NodeFactory;
 import dev.huck.raft.testkit.sim.world.NodeHandle;
 import java.util.function.Supplier;
 
-/** Opens real nodes, with the same class as the engine. */
+/** Opens real nodes for the simulator, with the same class that the engine uses. */
 public final class RaftNodes implements NodeFactory {
 
     @Override

@@ -5,7 +5,10 @@ import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.check.CoreView;
 import dev.huck.raft.core.cluster.Configuration;
 
-/** A core's state after an event. Read once for all checks, because every event is checked and a core derives most of it. */
+/**
+ * A consensus core's state after an event. It is read once for all checks, because every event is checked and the core
+ * computes most of these values on each call.
+ */
 final class SeenCore implements CoreView {
     private final CoreView core;
     private Role role = Role.FOLLOWER;
@@ -20,7 +23,7 @@ final class SeenCore implements CoreView {
         this.core = core;
     }
 
-    /** Reads the state. Returns whether anything but the time has changed. */
+    /** Rereads the core's state. Returns whether anything but the time has changed. */
     // a core replaces its configuration object when it changes
     @SuppressWarnings("ReferenceEquality")
     boolean look() {

@@ -23,10 +23,13 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A simulated cluster: machines, the network, and the nodes. Starts, kills, pauses and stops nodes. */
+/** A simulated cluster: hosts, the network, and the nodes. Starts, kills, pauses and stops nodes. */
 public final class SimCluster {
     private static final long MICRO = 1_000L;
-    /** Clocks that are this many millionths too fast or too slow differ by just under a tenth. */
+    /**
+     * The largest allowed clock error in parts per million: a clock this much too fast and a clock this much too slow
+     * differ by just under a tenth.
+     */
     private static final long AT_THE_BOUND = 45_000;
 
     private final SimWorld world;
@@ -75,7 +78,7 @@ public final class SimCluster {
             SimHost host = new SimHost(i, "10.0.0." + (i + 1) + ":7481", world.random("host " + i));
             long ppm = (long) (Math.max(profile.rate(FaultKind.DRIFT), profile.rate(FaultKind.WILD_CLOCK)) * 1_000_000);
             long off = ppm == 0 ? 0 : random.nextLong(-ppm, ppm);
-            // Between half and twice the speed.
+            // A wild clock runs at between half and twice the correct speed.
             host.drift(profile.clocksAreGood() ? off : Math.max(off, 2 * off));
             if (atTheBound) {
                 host.drift(i == slow ? -AT_THE_BOUND : AT_THE_BOUND);
@@ -97,7 +100,7 @@ public final class SimCluster {
         world.observer(event -> {
             // A timer only schedules a task; the node acts in that task.
             if (event.process != null && event.kind != Kind.TIMER) {
-                boolean isCoreAtWork = event.isTaskOf("loop"); // It belongs to that stage, so nothing else changes it.
+                boolean isCoreAtWork = event.isTaskOf("loop"); // Only the Raft thread changes the core.
                 invariants.after(event.process, isCoreAtWork);
                 memory.after(event.process, isCoreAtWork);
             }
@@ -137,12 +140,12 @@ public final class SimCluster {
         return network;
     }
 
-    /** Checks that nodes have released all memory for clients' commands. */
+    /** Checks that the nodes have released all memory for clients' commands. */
     public void allIsAnswered() {
         memory.allIsAnswered(hosts);
     }
 
-    /** Returns the corruption of a machine's memory. */
+    /** Returns the injector of state machine corruption. */
     public Corruption corruption() {
         return corruption;
     }
@@ -152,17 +155,17 @@ public final class SimCluster {
         return losses;
     }
 
-    /** Sets the time at which everything will be healed. No earlier fault lasts longer. */
+    /** Sets the time at which all faults will be healed. No fault lasts beyond that time. */
     public void calmAt(long time) {
         calmAt = time;
     }
 
-    /** Limits a duration to the time at which everything is healed. */
+    /** Caps a duration so that it ends when all faults are healed. */
     public long untilCalm(long nanos) {
         return Math.max(0, Math.min(nanos, calmAt - world.now()));
     }
 
-    /** Ends all faults: repairs links and disks, and starts all nodes that are not gone forever. */
+    /** Ends all faults: repairs links and disks, and starts all nodes that are not permanently down. */
     public void heal() {
         calm = true;
         network.heal();
@@ -175,7 +178,7 @@ public final class SimCluster {
             if (process.isAlive()) {
                 process.gate().disarm();
                 resume(process);
-                if (host.isDamaged()) { // So that the damage is found now, while there are no other faults.
+                if (host.isDamaged()) { // Restart the node, so that it finds the damage now, while there are no other faults.
                     crash(host, false);
                     startIn(0, host);
                 }
@@ -185,7 +188,7 @@ public final class SimCluster {
         }
     }
 
-    /** Whether a machine's node is in the newest configuration of any running node. */
+    /** Whether a host's node is in the newest configuration of any running node. */
     public boolean isMember(SimHost host) {
         Configuration newest = Configuration.EMPTY;
         for (SimHost other : hosts) {
@@ -197,11 +200,11 @@ public final class SimCluster {
         return newest.members().stream().anyMatch(member -> host.equals(invariants.host(member.storeId())));
     }
 
-    /** Starts a node after a delay, unless the machine already runs one. */
+    /** Starts a node after a delay, unless the host already runs a node. */
     public void startIn(long delay, SimHost host) {
         world.plan(world.now() + delay, Kind.START, host.number(), 0, null, () -> {
             SimProcess before = host.process();
-            boolean dying = before != null && before.isDying(); // Another task will start the next one.
+            boolean dying = before != null && before.isDying(); // If the process is dying, another task starts its successor.
             if (!host.isUp() && !dying && !host.isGone() && !host.isLost()) {
                 start(host);
             }
@@ -212,10 +215,10 @@ public final class SimCluster {
         SimProcess process = new SimProcess(world, host, processes++, this::diedInside, dead -> {
             bury(dead, false);
             if (host.isReverted()) {
-                lose(host); // It must not restart with this disk: a first node would create another cluster.
+                lose(host); // The node must not restart with this disk: a first node would create another cluster.
                 return;
             }
-            // The operator restarts it.
+            // The operator restarts the node.
             startIn(1_000_000 * MICRO, host);
         });
         process.onOutdated(() -> {
@@ -237,7 +240,7 @@ public final class SimCluster {
             host.backUp();
         }
         if (!calm && host.isSuspect() && profile.rate(FaultKind.REPLAY) > 0) {
-            // Delivers old messages to a node that has forgotten data.
+            // Deliver old messages to a node that has lost data.
             network.replay(host, 300_000 * MICRO);
         }
         if (!calm && profile.happens(random, FaultKind.CRASH_AGAIN)) {
@@ -251,7 +254,7 @@ public final class SimCluster {
         HostIo io = new HostIo(world, process, profile, disks, () -> calm, this::untilCalm);
         double late = profile.rate(FaultKind.LATE_TIMERS);
         if (late > 0) {
-            profile.happened(FaultKind.LATE_TIMERS); // Happens to some of dozens of timers per second.
+            profile.happened(FaultKind.LATE_TIMERS); // Recorded at once, because dozens of timers fire per second and some will be late.
         }
         SimEnvironment environment =
                 new SimEnvironment(world, process, network, profile, io, () -> calm ? 0 : late, () -> forgetLog(host));
@@ -264,7 +267,7 @@ public final class SimCluster {
         });
     }
 
-    /** Returns the machine whose clock is slow while all others are fast; null if there is none. */
+    /** Returns the host whose clock is slow while all other clocks are fast; null if there is none. */
     @Nullable
     public SimHost slowest() {
         return slowest;
@@ -279,8 +282,8 @@ public final class SimCluster {
     }
 
     /**
-     * Whether a machine's write may fail. Below {@code HIGH}, its node then loses acknowledged data that was not
-     * synced.
+     * Returns whether a write may be made to fail on a host. Below {@code HIGH}, its node then loses acknowledged data
+     * that was not synced.
      */
     public boolean letFail(SimHost host) {
         if (!isCountedWhenWritten()) {
@@ -311,7 +314,7 @@ public final class SimCluster {
         losses++;
     }
 
-    /** Cuts the power of all machines at the same time. */
+    /** Cuts the power of all hosts at the same time. */
     public void cutRack() {
         for (SimHost host : hosts) {
             crash(host, false);
@@ -347,7 +350,7 @@ public final class SimCluster {
         }
     }
 
-    /** Cuts the power of the first node that is between two syncs of the same write, which is rare. */
+    /** Cuts the power of the first node that is between the two syncs of one write, which is a rare moment. */
     public void crashBetween(IoGate.Device first) {
         for (SimHost host : hosts) {
             SimProcess process = host.process();
@@ -357,7 +360,7 @@ public final class SimCluster {
         }
     }
 
-    /** A process has crashed during an operation. */
+    /** Handles a process that has crashed during an I/O operation. */
     private void diedInside(SimProcess process) {
         boolean powerCut = process.gate().diedBetween() || profile.happens(random, FaultKind.POWER_CUT);
         if (process.gate().diedBetween()) {
@@ -370,7 +373,8 @@ public final class SimCluster {
                 }
             }
         }
-        // Later, because the node's code is still on the stack and must not see its disk change.
+        // The disk is changed in a later event, because the node's code is still on the stack and must not see the
+        // change.
         world.plan(world.now(), Kind.FAULT, process.host().number(), 1, null, () -> {
             bury(process, powerCut);
             startIn(random.nextLong(3_000_000 * MICRO), process.host());
@@ -379,12 +383,11 @@ public final class SimCluster {
 
     void bury(SimProcess process, boolean wanted) {
         if (!process.bury()) {
-            return; // It crashed during a hanging operation and was already handled.
+            return; // The process crashed during a hanging operation, and its death was already handled.
         }
         SimHost host = process.host();
         invariants.died(process);
-        // After a failed sync, lost data stays visible until the machine restarts. The operator may or may not restart
-        // it.
+        // After a failed sync, lost data stays visible until the host reboots. The operator may or may not reboot it.
         boolean troubled =
                 process.isTroubled() && (host.disk().hasLostOwnNames() || lacksNote(host) || random.nextBoolean());
         boolean powerCut = troubled || (wanted && (!isCountedWhenWritten() || budget.mayForget(host)));
@@ -405,8 +408,8 @@ public final class SimCluster {
     }
 
     /**
-     * Whether a sync has failed and the node crashed before it could record that. Only a restart of the machine makes
-     * the loss visible.
+     * Whether a sync has failed and the node crashed before it could record the failure. Only a reboot of the host
+     * makes the loss visible.
      */
     private static boolean lacksNote(SimHost host) {
         try {
@@ -417,7 +420,7 @@ public final class SimCluster {
         }
     }
 
-    /** Pauses a node's process. Its clock continues. */
+    /** Pauses a node's process. The host's clock keeps running. */
     public boolean pause(SimHost host, long nanos) {
         SimProcess process = host.process();
         if (process == null || !process.isAlive() || process.isPaused()) {
@@ -441,7 +444,7 @@ public final class SimCluster {
         process.resume();
     }
 
-    /** Returns the number of machines without a running node. */
+    /** Returns the number of hosts without a running node. */
     public int down() {
         int count = 0;
         for (SimHost host : hosts) {
@@ -471,7 +474,7 @@ public final class SimCluster {
         return process != null && process.isAlive() ? process.core() : null;
     }
 
-    /** Returns the machine whose running node has this store; null if there is none. */
+    /** Returns the host whose running node has this store id; null if there is none. */
     @Nullable
     public SimHost host(long storeId) {
         for (SimHost host : hosts) {
@@ -488,14 +491,14 @@ public final class SimCluster {
         return !calm;
     }
 
-    /** Replaces the disks of a machine without a running node by empty ones. */
+    /** Replaces the disks of a host without a running node by empty disks. */
     public void wipe(SimHost host) {
         host.machineMax(2); // New nodes must support the versions that may be in use.
         invariants.wiped(host);
         host.wipe(invariants);
     }
 
-    /** Replaces the disk of a machine without a running node by an empty one. The node has to be added again. */
+    /** Wipes the disks of a host without a running node, and marks the host as having to join the cluster again. */
     public void lose(SimHost host) {
         world.trace(host.number(), "gets an empty disk");
         wipe(host);

@@ -20,7 +20,7 @@ import java.io.IOException;
 import java.util.function.DoubleSupplier;
 import java.util.random.RandomGenerator;
 
-/** The environment of a process in the simulated world. */
+/** The simulated clock, threads, disk and transport that a node's process gets instead of the real ones. */
 final class SimEnvironment implements Environment {
     private final SimWorld world;
     private final SimProcess process;
@@ -32,10 +32,8 @@ final class SimEnvironment implements Environment {
     private final Runnable logSetAside;
 
     /**
-     * Creates the environment.
-     *
-     * @param lateTimers returns the current share of late timers
-     * @param logSetAside replaces the machine's log by an empty one
+     * @param lateTimers returns the current probability that a timer fires late
+     * @param logSetAside replaces the host's log by an empty log
      */
     SimEnvironment(
             SimWorld world,
@@ -103,7 +101,7 @@ final class SimEnvironment implements Environment {
         }
         SimHost host = process.host();
         return new SimLogStore(host.log(), process.gate(), cost, acknowledged -> {
-            if (process.node() == null) { // A leader replaces it later.
+            if (process.node() == null) { // Entries dropped during the start are lost data; entries dropped later are replaced by a leader.
                 host.forget(acknowledged);
             }
         });

@@ -16,22 +16,22 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers frames between machines: late, never, twice, out of order, damaged, or again much later. Each direction of a
- * link can be cut separately.
+ * Delivers frames between simulated hosts, and injects faults: frames arrive late, never, twice, out of order, damaged,
+ * or again much later. Each direction of a link can be cut separately.
  */
 public final class SimNetwork {
-    /** Changes a machine's address. */
+    /** Records that a host has moved to a new address. */
     void moved(SimHost host, String from) {
         byAddress.remove(from);
         byAddress.put(host.address(), host);
     }
 
-    /** Sets an observer of sent frames. */
+    /** Observes every frame that is sent. */
     interface Tap {
         void sent(SimProcess from, byte[] frame);
     }
 
-    /** Sets an observer of received frames. */
+    /** Observes every frame that is received. */
     interface Ear {
         void heard(SimProcess by, SimProcess from, long left);
     }
@@ -45,7 +45,7 @@ public final class SimNetwork {
     private final long[][] lastArrival;
     private final long[][] clogged;
     private final boolean[][] isolated;
-    /** Old frames by target, to be delivered again at some time. */
+    /** Old frames by target host, to be replayed later. */
     private final List<byte[]>[] old;
 
     private final CRC32C checksum = new CRC32C();
@@ -56,9 +56,7 @@ public final class SimNetwork {
     private boolean calm;
 
     /**
-     * Creates a network.
-     *
-     * @param corruption decides whether a frame contains a wrong state and must be lost
+     * @param corruption decides whether a frame contains corrupted state and must be dropped
      */
     SimNetwork(SimWorld world, List<SimHost> hosts, Profile profile, Corruption corruption) {
         this.corruption = corruption;
@@ -173,7 +171,7 @@ public final class SimNetwork {
             kept.add(frame);
             return;
         }
-        // Only a few frames are kept, so that they can be kept for a long time.
+        // Kept frames are rarely replaced, so that some of them get very old.
         int place = random.nextInt(8 * KEPT);
         if (place < KEPT) {
             kept.set(place, frame);
@@ -181,10 +179,9 @@ public final class SimNetwork {
     }
 
     /**
-     * Delivers old frames to a machine again.
+     * Delivers old frames to a host again.
      *
-     * @param target the machine
-     * @param within the maximum delay
+     * @param within the maximum delay in nanoseconds
      */
     public void replay(SimHost target, long within) {
         for (byte[] frame : List.copyOf(old[target.number()])) {

@@ -9,14 +9,20 @@ import dev.huck.raft.testkit.sim.world.SimRandom;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/** Creates frames that nodes must ignore: of an impossible term, or another cluster, group or protocol version. */
+/**
+ * Creates frames that nodes must ignore because they come from another cluster, group or protocol version. The frames
+ * carry an impossibly high term, which reveals a node that accepts one.
+ */
 final class Strangers {
     /** No simulated cluster reaches this term by itself. */
     static final long FIRST_TERM = 1_000_000;
 
     private Strangers() {}
 
-    /** Returns a copy of a real frame with one difference for which it must be ignored. */
+    /**
+     * Returns a frame with the addressing of a real frame, except for one difference that obliges the receiver to
+     * ignore it.
+     */
     static byte[] frame(byte[] own, SimRandom random) {
         try {
             Envelope like = PeerCodec.decode(own);
@@ -46,7 +52,7 @@ final class Strangers {
         }
     }
 
-    /** The version is in the first two bytes; the checksum is updated. */
+    /** Changes the protocol version in the frame's first two bytes, and updates the checksum. */
     private static byte[] ofAnotherVersion(byte[] frame) {
         frame[1] ^= 64;
         CRC32C checksum = new CRC32C();

@@ -1,2 +1,4 @@
-/** Machines with nodes on them and a network between them, under the eyes of the checks. */
+/**
+ * The simulated cluster: hosts that run nodes, the network between them, and the invariant checks after every event.
+ */
 package dev.huck.raft.testkit.sim.cluster;

@@ -14,17 +14,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Disconnects a minority of the voters for a while. Neither this nor their return may cost a healthy leader its
+ * Disconnects a minority of the voters for a while. Neither the outage nor their return may cost a healthy leader its
  * leadership or its term (dissertation §9.6: pre-votes; §4.2.3: nodes that hear from a leader don't vote).
  */
 public final class Absence {
-    /** The ways in which a node can be absent. */
+    /** The ways in which a node can be unavailable. */
     private enum Kind {
-        /** Its process is paused, and its timers are overdue when it continues. */
+        /** The node's process is paused, and its timers are overdue when it resumes. */
         PAUSED,
-        /** It is disconnected from all nodes that are not absent. */
+        /** The node is disconnected from all nodes of the majority. */
         CUT,
-        /** It receives nothing, but all others receive its requests for votes. */
+        /** The node receives nothing from the majority, but the majority receives its vote requests. */
         DEAF
     }
 
@@ -41,7 +41,7 @@ public final class Absence {
         this.random = world.random("absence");
     }
 
-    /** Whether a node has led long enough for earlier elections to have no effect any more. */
+    /** Whether one node has led for long enough that earlier elections have no more effects. */
     public boolean isAtRest(long nanos) {
         SimHost now = cluster.leader();
         CoreView core = now == null ? null : cluster.core(now);
@@ -75,7 +75,7 @@ public final class Absence {
         return true;
     }
 
-    /** Disconnects a minority without the leader for a while; returns false if there is none. */
+    /** Disconnects a minority that excludes the leader; returns false if there is no such minority. */
     public boolean begin(long nanos) {
         List<SimHost> away = minority();
         if (away.isEmpty()) {
@@ -108,7 +108,7 @@ public final class Absence {
                 voters.add(host);
             }
         }
-        int most = voters.size() / 2; // Calculated for one more voter, so that the rest is a quorum.
+        int most = voters.size() / 2; // The list excludes the leader, so the remaining voters and the leader form a quorum.
         int wanted = most == 0 ? 0 : 1 + random.nextInt(most);
         while (voters.size() > wanted) {
             voters.remove(random.nextInt(voters.size()));
@@ -129,7 +129,7 @@ public final class Absence {
         }
     }
 
-    /** Returns what happened to the leader; null if nothing did. */
+    /** Describes how the leader lost its leadership; null if it still leads the same term. */
     @Nullable
     public String loss() {
         SimHost leading = leader;

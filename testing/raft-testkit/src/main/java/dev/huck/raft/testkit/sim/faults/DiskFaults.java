@@ -11,10 +11,10 @@ import dev.huck.raft.testkit.sim.world.SimRandom;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.util.List;
 
-/** Injects disk faults. Only one disk at a time is damaged permanently, so that the cluster can keep its promises. */
+/** Injects disk faults. Only one disk at a time is damaged permanently, so that the cluster can keep its guarantees. */
 final class DiskFaults {
     private static final long MILLI = 1_000_000L;
-    /** Until the operator intervenes at the end of all faults. */
+    /** A hang that lasts until the disks are repaired at the end of all faults. */
     private static final long FOR_EVER = 3_600_000 * MILLI;
 
     private final SimWorld world;
@@ -65,8 +65,8 @@ final class DiskFaults {
     }
 
     /**
-     * Damages a snapshot if there is another intact one that the log still reaches, or one of the two copies of the
-     * node file, which the next start repairs. Sometimes damages all snapshots or both copies.
+     * Damages one of several intact snapshots, or one of the two copies of the node file, which the next start repairs.
+     * Sometimes damages all snapshots or both copies.
      */
     boolean rot(SimHost host, SimRandom random) {
         if (!host.isUp() || !operator.othersAreWhole(host)) {
@@ -101,7 +101,7 @@ final class DiskFaults {
         host.disk().rot("node", copy * half, (copy + 1) * half, random);
     }
 
-    /** Damages a synced entry of the log, or cuts the log's end off. */
+    /** Damages a synced entry of the log, or cuts off the end of the log. */
     boolean rotLog(SimHost host, SimRandom random) {
         if (!host.isUp() || !operator.othersAreWhole(host)) {
             return false;
@@ -120,7 +120,7 @@ final class DiskFaults {
 
     /**
      * Damages the newest committed entry on all nodes but the leader, and stops the leader for a while. Nodes that
-     * never had the entry must not be elected meanwhile. Waits for a suitable moment.
+     * never had the entry must not be elected meanwhile. The fault is retried until the cluster is in a suitable state.
      */
     private boolean rotNewest(SimRandom random, int patience) {
         SimHost leader = cluster.leader();
@@ -137,7 +137,7 @@ final class DiskFaults {
         }
         Member holder = core.configuration().member(core.storeId());
         if (holder == null || holder.versions().protocolMax() < 2) {
-            return false; // The others may need the entry, and would not ask a node with the old protocol.
+            return false; // The other nodes may need the entry, and would not request it from a node with the old protocol.
         }
         long newest = core.commitIndex();
         long term = core.termAt(newest);
@@ -146,9 +146,9 @@ final class DiskFaults {
         List<SimHost> holders = others.stream()
                 .filter(host -> newest > host.log().base().index() && host.log().holdsDurably(newest, term))
                 .toList();
-        boolean lacked = leader.log().holdsDurably(newest, term) // The leader's disk may lag behind the others'.
+        boolean lacked = leader.log().holdsDurably(newest, term) // The leader's disk may lag behind the followers' disks.
                 && others.stream().anyMatch(host -> host.log().last().index() < newest);
-        // A lost entry is identified by the one after it, so only a node that has both can provide it.
+        // A lost entry is identified by the entry after it, so only a node that has both entries can provide it.
         boolean canHelp = holders.stream().allMatch(host -> isNextOn(host, leader, newest));
         if (holders.isEmpty() || !lacked || !canHelp) {
             if (patience > 0) {
@@ -174,8 +174,8 @@ final class DiskFaults {
     }
 
     /**
-     * Damages a different synced entry on each node and restarts all of them: no log is complete, but no entry is lost.
-     * Only if all nodes can ask others for entries.
+     * Damages a different synced entry on each node and restarts all nodes: no log is complete, but every entry
+     * survives somewhere. This is only done if all nodes can request entries from their peers.
      */
     boolean scatterRot(SimRandom random) {
         List<SimHost> hosts = cluster.hosts();
@@ -186,14 +186,15 @@ final class DiskFaults {
             to = Math.min(to, host.log().durableLast());
         }
         boolean isWhole = cluster.health().isWhole()
-                && !cluster.corruption().isSomewhere() // The others may get what they lose from that node only.
+                && !cluster.corruption().isSomewhere() // The corrupted node might be the only source of an entry that the other nodes lose.
                 && hosts.stream()
                         .noneMatch(host ->
                                 host.isSuspect() || host.isToFail() || host.lacksSnapshot() || !canAskAll(host));
         if (!isWhole || hosts.size() < 3 || to - from < hosts.size()) {
             return false;
         }
-        // Sometimes adjacent entries, so that no node has the entry after the one that another one lacks.
+        // Sometimes the damaged entries are adjacent, so that a node lacks the entry that follows the one that another
+        // node lacks.
         long distance = random.nextBoolean() ? 1 : (to - from) / hosts.size();
         long index = from + 1 + random.nextLong(to - from - distance * (hosts.size() - 1));
         for (SimHost host : hosts) {
@@ -214,7 +215,7 @@ final class DiskFaults {
         return core != null && core.configuration().protocol() >= 2;
     }
 
-    /** Restarts the node later, in case no read finds the damage. */
+    /** Restarts the node later, in case no read finds the damage while it runs. */
     private void startAnew(SimHost host, SimRandom random) {
         world.planIn(random.nextLong(5_000 * MILLI), SimEvent.Kind.FAULT, host.number(), () -> {
             if (host.isDamaged()) {

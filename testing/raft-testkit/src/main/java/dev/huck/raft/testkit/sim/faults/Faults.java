@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Injects faults according to the profile until it is stopped. All faults end by themselves. Each kind of single faults
- * has its own schedule, and each fault its own random generator, so leaving one out does not change the others.
+ * Injects faults according to the run's profile until it is stopped. All faults end by themselves. Each kind of fault
+ * has its own schedule, and each fault its own random generator, so leaving out one fault does not change the others.
  */
 public final class Faults {
     private static final long MILLI = 1_000_000L;
@@ -87,7 +87,10 @@ public final class Faults {
         });
     }
 
-    /** Returns whether the fault has taken effect. Faults that wait for a suitable moment are recorded when they do. */
+    /**
+     * Injects a fault and returns whether it has taken effect. A fault that waits for a suitable moment is recorded
+     * when that moment comes.
+     */
     private boolean happen(FaultKind kind, SimRandom random) {
         return switch (kind) {
             case PARTITION -> partitions.cut(victim(random), random);
@@ -121,7 +124,7 @@ public final class Faults {
         };
     }
 
-    /** Usually shorter than a lease or an election, sometimes much longer. */
+    /** Chooses the length of a process pause: usually shorter than a lease or an election, sometimes much longer. */
     private static long pause(SimRandom random) {
         return MILLI + (random.nextInt(8) == 0 ? random.nextLong(12_000 * MILLI) : random.exponential(900 * MILLI));
     }
@@ -131,7 +134,7 @@ public final class Faults {
         return true;
     }
 
-    /** The leader is chosen more often than others. */
+    /** Chooses the host that a fault hits; the leader is chosen more often than other nodes. */
     private SimHost victim(SimRandom random) {
         SimHost leader = cluster.leader();
         if (leader != null && random.chance(0.4)) {
@@ -154,24 +157,27 @@ public final class Faults {
                 return died;
             }
         }
-        return false; // Not yet: the node will crash during an operation.
+        return false; // No effect yet: the node will crash during an I/O operation.
     }
 
     private boolean cutBetween(SimRandom random) {
         if (cluster.down() < Math.max(1, (profile.voters - 1) / 2)) {
-            // Usually in the order that should not occur.
+            // Usually the crash waits for the order of syncs that should never occur: the log before the node file.
             cluster.crashBetween(random.chance(0.7) ? IoGate.Device.LOG : IoGate.Device.FILE);
         }
-        return false; // Not yet: it waits for a suitable write.
+        return false; // No effect yet: the crash waits for a suitable write.
     }
 
-    /** Only if all other nodes are healthy: a majority has to agree to identify the wrong one. */
+    /**
+     * Arms a bit flip in a state machine, but only if all other nodes are healthy, because a majority has to agree to
+     * identify the corrupted node.
+     */
     private boolean turnBit(SimRandom random) {
         SimHost host = victim(random);
         if (host.isUp() && !host.isReverted() && operator.othersAreWhole(host)) {
             cluster.corruption().arm(host, random);
         }
-        return false; // Not yet: it waits for a command.
+        return false; // No effect yet: the bit flip waits for a command.
     }
 
     private boolean oldCopy(SimRandom random) {

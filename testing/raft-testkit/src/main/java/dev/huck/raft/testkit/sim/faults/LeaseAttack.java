@@ -12,21 +12,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Attacks leases: disconnects the leader from the others while it has a lease, with conditions under which they elect
- * another leader as soon as possible. Random faults rarely coincide like this within half a second.
+ * Stresses leader leases: disconnects the leader while it has a lease, under conditions in which the other nodes elect
+ * a new leader as soon as possible. Random faults rarely coincide like this within half a second.
  */
 final class LeaseAttack {
     private static final long MILLI = 1_000_000L;
     /** The maximum election timeout: a node that has not heard from a leader for this long starts an election. */
     private static final long ELECTION = 1_200 * MILLI;
-    /** Long enough for an election with a split vote. */
+    /** How long links stay cut: long enough for an election with a split vote. */
     private static final long AWAY = 3 * ELECTION;
 
     private final SimWorld world;
     private final SimCluster cluster;
     private final Operator operator;
     private final Profile profile;
-    /** The end of the current attack. Two at once would leave no node to elect. */
+    /** The end of the current scenario. Two scenarios at once would leave no node to elect. */
     private long until;
 
     LeaseAttack(SimWorld world, SimCluster cluster, Operator operator, Profile profile) {
@@ -36,7 +36,7 @@ final class LeaseAttack {
         this.operator = operator;
     }
 
-    /** Starts an attack; returns whether there was a lease. */
+    /** Starts a random scenario; returns false if none could be started. */
     boolean begin(SimRandom random) {
         SimHost leader = cluster.leader();
         if (leader == null || voters(leader).size() < 2 || world.now() < until) {
@@ -44,7 +44,7 @@ final class LeaseAttack {
         }
         SimHost slowest = cluster.slowest();
         if (slowest != null && slowest != leader && random.nextBoolean()) {
-            return operator.transfer(slowest); // For the next attack, as its lease lasts longest.
+            return operator.transfer(slowest); // This prepares the next scenario: the lease of the node with the slowest clock lasts longest.
         }
         until = world.now() + AWAY;
         switch (random.nextInt(6)) {
@@ -57,13 +57,13 @@ final class LeaseAttack {
         return true;
     }
 
-    /** The end of the lease and the next election only depend on clocks. */
+    /** Isolates the leader, so that the end of its lease and the next election depend only on clocks. */
     private void cutOff(SimHost leader) {
         world.trace(leader.number(), "is cut off with its lease");
         cut(leader, true, true);
     }
 
-    /** The leader can't send any more, and answers to its earlier messages arrive late. */
+    /** Stops the leader from sending, and delays the replies to its earlier messages. */
     private void lateAnswers(SimHost leader, SimRandom random) {
         long late = 100 * MILLI + random.nextLong(450 * MILLI);
         world.trace(leader.number(), "is cut off, and hears late answers");
@@ -71,15 +71,16 @@ final class LeaseAttack {
         world.planIn(random.nextLong(late), Kind.FAULT, 5, () -> cut(leader, true, false));
     }
 
-    /** Leadership is transferred, and the old leader does not learn that. */
+    /** Transfers leadership, while delaying the messages from which the old leader would learn of its successor. */
     private void handOver(SimHost leader, SimRandom random) {
         clog(leader, 200 * MILLI + random.nextLong(500 * MILLI));
         operator.transfer();
     }
 
     /**
-     * One voter has lost the leader and will soon start an election. The others, which still hear from it, are
-     * restarted. No client writes meanwhile, as a node that lacks entries would not be elected.
+     * Cuts one voter off from the leader, so that it soon starts an election, and then restarts the other voters, which
+     * had still heard from the leader. No client writes meanwhile, because a node that lacks entries would not be
+     * elected.
      */
     private void forgetfulVoters(SimHost leader, SimRandom random) {
         List<SimHost> voters = voters(leader);
@@ -104,7 +105,10 @@ final class LeaseAttack {
         }
     }
 
-    /** The leader can send but not receive, and prevents the others from electing one that can commit. */
+    /**
+     * Lets the leader send but not receive, so that its heartbeats keep the other nodes from electing a leader that can
+     * commit.
+     */
     private void deaf(SimHost leader) {
         world.trace(leader.number(), "hears nobody");
         cut(leader, false, true);
@@ -141,7 +145,7 @@ final class LeaseAttack {
 
     private void cut(SimHost one, SimHost other, boolean out, boolean in) {
         if (!cluster.isTroubled()) {
-            return; // Everything was healed before this step of the attack.
+            return; // All faults were healed before this step of the scenario.
         }
         set(one, other, out, in, true);
         world.planIn(AWAY, Kind.FAULT, 7, () -> {

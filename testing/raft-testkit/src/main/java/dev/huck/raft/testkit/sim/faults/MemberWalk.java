@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Changes the membership at random: removes, replaces, demotes and promotes nodes, several at once, with or without a
- * required configuration, and moves nodes to other addresses.
+ * Changes the membership at random: removes, replaces, demotes and promotes nodes, several at once, with or without an
+ * expected configuration, and moves nodes to other addresses.
  */
 final class MemberWalk {
     private final SimWorld world;
@@ -95,7 +95,8 @@ final class MemberWalk {
     }
 
     /**
-     * Requests the change, sometimes for a particular configuration. If that is outdated, the change must be refused.
+     * Requests the change, sometimes conditional on a particular configuration. If that configuration is outdated, the
+     * change must be refused.
      */
     private boolean ask(
             SimHost leader, CoreView core, MembershipChange.Builder change, StringBuilder text, SimRandom random) {
@@ -121,7 +122,7 @@ final class MemberWalk {
         if (process == null) {
             return false;
         }
-        cluster.budget().changes(process); // Counts from now on, as a paused process handles it later.
+        cluster.budget().changes(process); // The change counts as pending from now on, because a paused process handles it later.
         boolean isAsked = operator.act(
                 leader, text.toString(), node -> node.changeMembers(built).whenComplete((done, failure) -> {
                     cluster.budget().hasChanged(process);

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/** The operator of the cluster: transfers leadership, takes snapshots, restarts nodes, and adds and removes them. */
+/**
+ * The simulated human operator of the cluster: transfers leadership, takes snapshots, restarts nodes, and adds and
+ * removes members.
+ */
 public final class Operator {
     private static final long MILLI = 1_000_000L;
 
@@ -25,11 +28,16 @@ public final class Operator {
     private final SimCluster cluster;
     private final SimRandom random;
     private final MemberWalk walk;
-    /** For each machine, when its node started joining or waiting; 0 if it is a member or was never told to join. */
+    /**
+     * For each host, when its node started joining or waiting to be added; 0 if the node is a member or was never told
+     * to join.
+     */
     private final long[] joining;
-    /** For each machine, whether its node waits to be invited. */
+    /** For each host, whether its node waits to be added by the operator. */
     private final boolean[] waits;
-    /** For each machine with empty disks, until when its node may replace itself; 0 if that is not decided. */
+    /**
+     * For each host with empty disks, the deadline by which its node may be readmitted; 0 if that is not decided yet.
+     */
     private final long[] returns;
 
     private long emptiedWrongAt;
@@ -71,7 +79,7 @@ public final class Operator {
         CompletionStage<?> of(Node node);
     }
 
-    /** @return whether there was a node to ask */
+    /** Sends a request to a host's node; returns false if no node is running there. */
     boolean act(@Nullable SimHost host, String what, Request request) {
         SimProcess process = host == null ? null : host.process();
         NodeHandle handle = process == null || !process.isAlive() ? null : process.node();
@@ -97,7 +105,7 @@ public final class Operator {
         world.trace(host.number(), "is asked to stop");
         process.stopping();
         process.run("operator", handle::stop);
-        // Even if it has not stopped by then.
+        // The node is restarted after this delay, and killed first if it has not stopped by then.
         world.planIn(300 * MILLI + random.nextLong(3_000 * MILLI), SimEvent.Kind.FAULT, host.number(), () -> {
             if (process.isAlive()) {
                 cluster.crash(host, false);
@@ -108,8 +116,8 @@ public final class Operator {
     }
 
     /**
-     * Replaces a member's disk by an empty one, if all other members have theirs. The member is then removed and added
-     * again.
+     * Replaces a member's disk by an empty one, if all other members have intact data. The member is then removed and
+     * added again.
      */
     boolean loseDisk(SimHost host) {
         if (!othersAreWhole(host)) {
@@ -119,7 +127,9 @@ public final class Operator {
         return true;
     }
 
-    /** An old copy has to be told so by the other nodes. */
+    /**
+     * Whether a host runs from an old copy of its disks. Such a node is left running until the other nodes reject it.
+     */
     private static boolean runsOldCopy(SimHost host) {
         return host.isReverted() && host.isUp();
     }
@@ -134,7 +144,7 @@ public final class Operator {
         lookAfter(host);
     }
 
-    /** Checks the machine until its node is a member again. */
+    /** Checks a host every second until its node is a member again. */
     private void lookAfter(SimHost host) {
         world.planIn(1_000 * MILLI, SimEvent.Kind.CONTROL, host.number(), () -> {
             boolean returning = world.now() < returns[host.number()] + 4_000 * MILLI;
@@ -145,14 +155,17 @@ public final class Operator {
         });
     }
 
-    /** Whether all members except one have all their data and can continue without it, even after pending changes. */
+    /**
+     * Whether all members except the given one have all their data and can continue without it, even after pending
+     * changes.
+     */
     boolean othersAreWhole(SimHost host) {
         SimHost leader = cluster.leader();
         CoreView core = leader == null ? null : cluster.core(leader);
         if (core == null
                 || cluster.budget().isChanging()
                 || core.configuration().isJoint()
-                // Otherwise the other nodes may only know this one's address.
+                // Otherwise the other nodes may know only this node's address.
                 || !cluster.addresses().isFoundByAll(core)
                 || core.configuration().members().size() < 3) {
             return false;
@@ -167,9 +180,10 @@ public final class Operator {
         return true;
     }
 
-    /** Makes the next membership change: adds a node that is not a member, or changes others. */
+    /** Makes the next membership change: adds a node that is not a member, or makes a random change. */
     boolean changeMembers(SimRandom random) {
-        // With a wrong machine, the majority that agrees must not change, as nothing else identifies the wrong one.
+        // While a state machine is corrupted, the membership must not change, because only the agreeing majority
+        // identifies the corrupted node.
         if (tidy()) {
             return true;
         }
@@ -183,7 +197,7 @@ public final class Operator {
         return walk.step(random);
     }
 
-    /** Returns the nodes that wait to be invited. */
+    /** Returns the hosts whose nodes wait to be added. */
     List<SimHost> waiting(Configuration configuration) {
         return cluster.hosts().stream()
                 .filter(host -> waits[host.number()] && host.isUp() && isOutside(host, configuration))
@@ -191,10 +205,9 @@ public final class Operator {
     }
 
     /**
-     * Does the necessary work of an operator: removes members whose disks are lost, and adds nodes that are not
-     * members.
+     * Repairs the membership: removes members whose disks are lost, and adds nodes that are not members.
      *
-     * @return whether there was something to do
+     * @return whether a repair was needed
      */
     public boolean tidy() {
         SimHost leader = cluster.leader();
@@ -211,7 +224,7 @@ public final class Operator {
             return false;
         }
         for (Member member : core.configuration().members()) {
-            // It had asked to join and then lost its disk.
+            // This includes a node that had asked to join and then lost its disk.
             if (!cluster.health().hasStore(member.storeId())) {
                 if (isComingBack(member, leader) || giveUpPlan(member, leader, core.configuration())) {
                     return true;
@@ -233,22 +246,22 @@ public final class Operator {
     }
 
     /**
-     * Writes something through each leader that has gone away. It may still be connected, and nobody can tell that its disk
-     * hangs while there is nothing to write.
+     * Sends a write to each leader that was taken down permanently. Such a leader may still be connected, and its
+     * hanging disk goes unnoticed while there is nothing to write.
      */
     public void tryDisksOfTheGone() {
         for (SimHost host : cluster.hosts()) {
             CoreView core = host.isGone() ? cluster.core(host) : null;
             if (core != null && core.role() == Role.LEADER) {
-                // There is no such session, so nothing changes.
+                // There is no such session, so the write changes nothing.
                 act(host, "gets a write", node -> node.client().send("RAFT", "SESSION", "CLOSE", "1"));
             }
         }
     }
 
     /**
-     * Cancels a planned change that may need a node that never returns. It would wait forever and block all other
-     * changes.
+     * Cancels a planned membership change that may need a node that never returns. The change would wait forever and
+     * block all other changes.
      */
     private boolean giveUpPlan(Member gone, SimHost leader, Configuration configuration) {
         for (Member member : configuration.members()) {
@@ -265,8 +278,8 @@ public final class Operator {
     }
 
     /**
-     * Handles a wrong machine: empties it if it can't be rebuilt. If there are too few nodes to identify it, it must
-     * not lead, as lagging nodes would get its state.
+     * Handles a corrupted state machine: wipes its node if the state can't be rebuilt. If there are too few nodes to
+     * identify the corrupted node, leadership is moved away from it, because lagging nodes would receive its state.
      */
     private boolean lookAfterWrong(@Nullable SimHost leader, @Nullable CoreView core) {
         SimHost wrong = cluster.corruption().givenUp();
@@ -284,7 +297,7 @@ public final class Operator {
         return false;
     }
 
-    /** When a node was last emptied because its machine was wrong; 0 if none was. */
+    /** Returns when a node was last wiped because its state machine was corrupted; 0 if none was. */
     public long emptiedWrongAt() {
         return emptiedWrongAt;
     }
@@ -297,7 +310,10 @@ public final class Operator {
                         store -> cluster.health().hasWholeStore(store) && !host.equals(cluster.host(store)));
     }
 
-    /** Whether a member with a lost disk will replace itself. Tells it to do so if it is time. */
+    /**
+     * Returns whether a member with a lost disk will be readmitted in its old place. The first call decides this, and
+     * restarts the node with that option.
+     */
     private boolean isComingBack(Member member, SimHost leader) {
         for (SimHost host : cluster.hosts()) {
             if (!host.nodeId().equals(member.nodeId())) {
@@ -332,7 +348,10 @@ public final class Operator {
         return true;
     }
 
-    /** Lets a machine with empty disks join. If that takes too long, it tries another member. */
+    /**
+     * Lets a host with empty disks join the cluster. If joining takes too long, the host is given another member's
+     * address.
+     */
     private boolean enter(SimHost host, SimHost through) {
         if (runsOldCopy(host)) {
             return false;
@@ -353,7 +372,7 @@ public final class Operator {
             cluster.wipe(host);
         }
         host.readmitted(false);
-        host.join(waits[host.number()] ? "10.255.0.1:7481" : through.address()); // There is no node at that address.
+        host.join(waits[host.number()] ? "10.255.0.1:7481" : through.address()); // No node has the fixed address, so a node that is given it waits to be added.
         host.lost(false);
         cluster.startIn(random.nextLong(500 * MILLI), host);
         return true;

@@ -8,7 +8,7 @@ import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Cuts single directions of links for a while. */
+/** Injects network partitions by cutting single directions of links for a while. */
 final class Partitions {
     private static final long MILLI = 1_000_000L;
 
@@ -62,8 +62,8 @@ final class Partitions {
     }
 
     /**
-     * Blocks links of one node, or any links, for a while, and then delivers everything at once; sometimes one link
-     * after the other.
+     * Stalls some or all links of one node for a while, and then delivers the delayed frames at once; sometimes one
+     * link after the other.
      */
     boolean clog(SimHost one, SimRandom random) {
         int size = cluster.hosts().size();
@@ -77,7 +77,7 @@ final class Partitions {
                 continue;
             }
             any = true;
-            // Opened one after the other ("swizzle").
+            // The links reopen one after the other (FoundationDB's "swizzle").
             begin += step;
             long until = world.now() + cluster.untilCalm(begin - world.now() + random.nextLong(5_000 * MILLI));
             int direction = random.nextInt(3);
@@ -102,7 +102,7 @@ final class Partitions {
         }
     }
 
-    /** The nodes in random order. */
+    /** Returns the nodes' numbers in random order. */
     private static int[] places(int size, SimRandom random) {
         int[] places = new int[size];
         for (int i = 0; i < size; i++) {
@@ -128,15 +128,15 @@ final class Partitions {
                 boolean cut =
                         switch (kind) {
                             case 0 -> from == one || to == one;
-                            case 1 -> from == one; // can't send
-                            case 2 -> to == one; // can't receive
+                            case 1 -> from == one; // one node can't send
+                            case 2 -> to == one; // one node can't receive
                             case 3 -> side[from] != side[to];
-                            case 4 -> side[from] != side[to] && from != one && to != one; // a bridge
-                            case 5 -> Math.abs(place[from] - place[to]) != 1; // a chain
+                            case 4 -> side[from] != side[to] && from != one && to != one; // two halves, connected by one bridge node
+                            case 5 -> Math.abs(place[from] - place[to]) != 1; // a chain: each node reaches only its neighbours
                             case 6 ->
                                 (place[from] + 1) % size != place[to]
                                         && (place[to] + 1) % size != place[from]; // a ring
-                            default -> from != one && to != one; // a star: only one still sees a quorum
+                            default -> from != one && to != one; // a star: only the centre node still reaches a quorum
                         };
                 if (cut && from != to) {
                     links.add(new int[] {from, to});

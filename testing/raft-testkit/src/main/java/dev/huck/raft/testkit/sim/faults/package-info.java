@@ -1,2 +1,2 @@
-/** What breaks, and what an operator does meanwhile. */
+/** Fault injection in the simulator, and the actions of a simulated operator. */
 package dev.huck.raft.testkit.sim.faults;

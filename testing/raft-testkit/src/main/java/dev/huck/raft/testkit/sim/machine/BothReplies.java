@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.sim.machine;
 
 import dev.huck.raft.api.Reply;
 
-/** Writes a reply to its receiver and to a record. */
+/** Writes one reply to two targets: its real receiver and a recorder. */
 record BothReplies(Reply first, Reply second) implements Reply {
     @Override
     public void simple(String text) {

@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
-/** Lists that only grow: the simplest data whose history shows the order of all operations. */
+/** A state machine of append-only lists: the simplest data whose history reveals the order of all operations. */
 public final class ListMachine implements Machine {
     private static final int LISTS = 5;
 
     private final Map<String, StringBuilder> lists = new TreeMap<>();
 
-    /** Creates a command that appends a unique element. */
+    /** Creates a random command that reads a list or appends a unique element. */
     public static Command command(RandomGenerator random) {
         String list = "l" + random.nextInt(LISTS);
         return random.nextInt(3) == 0
@@ -35,7 +35,8 @@ public final class ListMachine implements Machine {
                         context -> {
                             StringBuilder list = lists.computeIfAbsent(command.string(0), name -> new StringBuilder());
                             list.append(list.isEmpty() ? "" : " ").append(command.string(1));
-                            // Nodes compare results. Together, these short ones describe the whole list.
+                            // Nodes compare the results of writes. The results are short, but together they describe
+                            // the whole list.
                             return List.of(list.length(), command.string(1));
                         },
                         (reply, grown) -> reply.integer((int) grown.get(0)));

@@ -2,23 +2,25 @@ package dev.huck.raft.testkit.sim.machine;
 
 import dev.huck.raft.testkit.sim.world.SimRandom;
 
-/** Faults of an application, except for errors that its commands always return. */
+/**
+ * Injects faults into the state machine of one node. Errors that a command returns on every node are not such faults.
+ */
 public interface MachineTrouble {
-    /** No faults. */
+    /** Injects no faults. */
     MachineTrouble NONE = () -> {};
 
-    /** The ways to corrupt a machine's memory while it applies a command. */
+    /** The ways to corrupt a state machine's memory while it applies a command. */
     enum Flip {
         /** No corruption. */
         NONE,
-        /** The current value: both the result and the state are wrong. */
+        /** Corrupts the value that the command changes, so both the result and the state are wrong. */
         VALUE,
-        /** Another value: no result is wrong until a command uses it. */
+        /** Corrupts another key's value, so no result is wrong until a command uses that key. */
         ELSEWHERE,
-        /** Only the result. */
+        /** Corrupts only the command's result. */
         RESULT;
 
-        /** Chooses a corruption. */
+        /** Chooses a random kind of corruption. */
         public static Flip draw(SimRandom random) {
             return switch (random.nextInt(3)) {
                 case 0 -> VALUE;
@@ -29,8 +31,8 @@ public interface MachineTrouble {
     }
 
     /**
-     * Called in the middle of a command: may take time, or throw an {@link Error}, which is not a result of the
-     * command.
+     * Called in the middle of a command. May throw an {@link Error}, which is a fault of this node and not a result of
+     * the command.
      */
     void halfDone();
 
@@ -40,11 +42,10 @@ public interface MachineTrouble {
     }
 
     /**
-     * A machine returns a wrong result.
+     * Called when a state machine returns a wrong result.
      *
-     * @param machine the machine
-     * @param position the last command that it has applied
-     * @param isWrite whether it is the result of that command, which other nodes have as well; false for a read
+     * @param position the position of the last command that the state machine has applied
+     * @param isWrite true for the result of that command, which other nodes compute as well; false for a read
      */
     default void wrong(SimMachine machine, long position, boolean isWrite) {}
 }

@@ -24,16 +24,16 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Queues whose elements expire, and clients that wait for them: everything in which time and waiting matter. Elements are
- * unique.
+ * A state machine of queues with expiring, unique elements and a blocking {@code take}. It exercises replicated time
+ * and blocking commands.
  */
 public final class QueueMachine implements Machine {
     private static final int QUEUES = 3;
     private static final long MILLI = 1_000_000L;
-    /** Of an element that never expires. */
+    /** The deadline of an element that never expires. */
     private static final long NEVER = Long.MAX_VALUE;
 
-    /** For each queue, elements in order, with their deadlines. */
+    /** For each queue, its elements in order, with their deadlines. */
     private final Map<String, Map<String, Long>> queues = new TreeMap<>();
 
     private final CommandTable commands = CommandTable.builder()
@@ -42,7 +42,7 @@ public final class QueueMachine implements Machine {
             .read("look", arity(1), this::look)
             .build();
 
-    /** Creates a command: puts an element, takes one, or looks at a queue. */
+    /** Creates a random command that puts an element, takes an element, or reads a queue. */
     public static Command command(RandomGenerator random) {
         String queue = "q" + random.nextInt(QUEUES);
         return switch (random.nextInt(4)) {

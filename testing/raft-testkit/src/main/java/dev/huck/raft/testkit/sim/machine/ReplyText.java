@@ -3,7 +3,7 @@ package dev.huck.raft.testkit.sim.machine;
 import dev.huck.raft.api.Reply;
 import java.nio.charset.StandardCharsets;
 
-/** Converts a reply to text, to compare and show it. */
+/** Records a reply as text, so that it can be compared and printed. */
 final class ReplyText implements Reply {
     private final StringBuilder text = new StringBuilder();
 

@@ -20,11 +20,13 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * A few numbers, and a hash of all applied commands. Replies contain their position in the log and the value, 8 bytes
- * each. Half of the commands use the free form, half the simple one.
+ * A state machine of a few integer registers and a hash of all applied commands. A reply contains its log position and
+ * the value, 8 bytes each. The commands use both styles of the API: handlers that write the reply, and a mutation with
+ * a responder.
  *
- * <p>Its memory may be corrupted. It then also keeps the correct values, so that the checks can tell corruption from
- * errors of the node: a reply that is only wrong because of it has a negative position.
+ * <p>The simulator may corrupt this state machine's memory. The correct values are kept as well, so that the checks can
+ * tell injected corruption from bugs of the node: a reply that is wrong only because of the corruption has a negative
+ * position.
  */
 public final class SimMachine implements Machine {
     /** Number of keys. */
@@ -33,10 +35,10 @@ public final class SimMachine implements Machine {
     private static final int BALLAST = 40;
     private static final byte[] NOTHING = {};
 
-    /** Marks a snapshot of a corrupted state. */
+    /** The marker in a snapshot of a corrupted state. */
     public static final long WRONG = 0xBAD_B17_5EED_0F_BAD5L;
 
-    /** Thrown by commands that always fail; without a stack trace, as there are many. */
+    /** Thrown by commands that always fail. It has no stack trace, because it is thrown often. */
     @SuppressWarnings("serial")
     private static final class Broken extends RuntimeException {
         Broken(long id) {
@@ -47,7 +49,7 @@ public final class SimMachine implements Machine {
     private final AppliedHistory history;
     private final MachineTrouble trouble;
     private final long[] values = new long[KEYS];
-    /** The values without corruption. */
+    /** The values as they would be without corruption. */
     private final long[] truth = new long[KEYS];
     /** Whether the result of a command was wrong. */
     private boolean isWrong;
@@ -58,11 +60,9 @@ public final class SimMachine implements Machine {
     private long hash;
 
     /**
-     * Creates an empty machine.
-     *
-     * @param history receives everything that this instance does
-     * @param trouble called in the middle of every change
-     * @param newest the newest version of its commands
+     * @param history is notified of every command that this instance applies and of every restore
+     * @param trouble is called in the middle of every write
+     * @param newest the newest state machine version that this instance supports
      */
     public SimMachine(AppliedHistory history, MachineTrouble trouble, int newest) {
         this.newest = newest;
@@ -71,13 +71,10 @@ public final class SimMachine implements Machine {
     }
 
     /**
-     * Creates a command.
+     * Creates the command for an operation.
      *
-     * @param kind the effect
-     * @param key the key
-     * @param id unique
-     * @param ballast number of additional bytes at the end of a write
-     * @return the command
+     * @param id the operation's unique id
+     * @param ballast the number of padding bytes at the end of a write
      */
     public static Command command(Kind kind, int key, long id, int ballast) {
         if (ballast > 0 && kind != Kind.GET) {
@@ -101,12 +98,12 @@ public final class SimMachine implements Machine {
         return hash;
     }
 
-    /** Whether a command's result was wrong, so that other nodes can notice. */
+    /** Whether a write's result was wrong, so that other nodes can detect the corruption. */
     public boolean isWrong() {
         return isWrong;
     }
 
-    /** Whether its state is or was wrong. */
+    /** Whether the state is or was corrupted. */
     public boolean isTouched() {
         return isWrong || !Arrays.equals(values, truth);
     }
@@ -141,13 +138,13 @@ public final class SimMachine implements Machine {
         reply.bulk(change(Kind.APPEND, context, command));
     }
 
-    /** Returns an error, the same on all nodes. */
+    /** Fails with an application error, the same on all nodes. */
     private void deny(WriteContext context, Command command, Reply reply) {
         change(Kind.DENY, context, command);
         throw new CommandException("DENIED always");
     }
 
-    /** Changes the state and fails, the same on all nodes; the change remains. */
+    /** Changes the state and then throws, the same on all nodes; the change remains. */
     private void breakDown(WriteContext context, Command command, Reply reply) {
         change(Kind.BREAK, context, command);
         throw new Broken(command.integer(1));
@@ -172,7 +169,7 @@ public final class SimMachine implements Machine {
             throw new IllegalStateException(
                     "version " + context.version() + " is in use, and this machine knows " + newest);
         }
-        // Time, randomness and the version in use are replicated too.
+        // Time, randomness and the version in use are hashed too, because they are replicated.
         hash = SimRandom.mix(hash
                 + SimRandom.mix(position ^ truth[key])
                 + context.nanos()
@@ -189,7 +186,8 @@ public final class SimMachine implements Machine {
             isWrong |= isWrite;
             trouble.wrong(this, position, isWrite);
         }
-        // As long as the correct one, because sessions count the bytes that they keep.
+        // A wrong reply has the same length as the correct one, because sessions count the bytes of the replies that
+        // they cache.
         return ByteBuffer.allocate(16)
                 .putLong(right ? position : -position)
                 .putLong(value)

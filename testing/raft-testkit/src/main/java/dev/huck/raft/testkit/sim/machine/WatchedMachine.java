@@ -31,7 +31,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Wraps a user's machine and checks every result and, sometimes, the state. */
+/**
+ * Wraps a user's state machine, and compares every write's result and, periodically, the state with the other replicas.
+ */
 public final class WatchedMachine implements Machine {
     private final String who;
     private final Machine machine;
@@ -40,14 +42,12 @@ public final class WatchedMachine implements Machine {
     private final MachineTrouble trouble;
     private final int stateEvery;
     private long position;
-    /** The position of the command that ran last, which need not be the highest. */
+    /** The position of the command that ran last, which need not be the highest position. */
     private long current;
 
     /**
-     * Creates the wrapper.
-     *
      * @param who the node's name
-     * @param fresh creates machines, also to check that snapshots are complete
+     * @param fresh creates empty state machines, also to check that snapshots are complete
      * @param stateEvery number of commands between checks of the state; 0 for never
      */
     public WatchedMachine(
@@ -64,7 +64,7 @@ public final class WatchedMachine implements Machine {
         this.stateEvery = stateEvery;
     }
 
-    /** Returns the user's machine. */
+    /** Returns the user's state machine. */
     public Machine watched() {
         return machine;
     }
@@ -83,7 +83,7 @@ public final class WatchedMachine implements Machine {
         }
     }
 
-    /** Reports errors of the machine. */
+    /** Reports an unexpected exception of the state machine as a violation, and returns the exception. */
     private RuntimeException seen(Command command, RuntimeException thrown) {
         if (!(thrown instanceof CommandException) && !(thrown instanceof MissingArgumentException)) {
             agreement.failed(text(command), thrown);
@@ -93,14 +93,16 @@ public final class WatchedMachine implements Machine {
 
     private void applied(WriteContext context, String command, String result) {
         current = AppliedHistory.position(context.index(), context.ordinal());
-        // Commands that waited have the last ordinals of an entry, wherever they run in it.
+        // Unblocked commands have the last ordinals of an entry, wherever in the entry they run.
         position = Math.max(position, current);
         agreement.applied(who, current, command, result);
     }
 
-    /** Called before the machine applies something, and so after everything that an earlier command has led to. */
+    /**
+     * Called before the state machine applies a command or a tick, when all effects of earlier commands are complete.
+     */
     private void begins() {
-        // Chosen by position, so that all nodes check the same commands.
+        // The choice depends on the position, so that all nodes compare their states after the same commands.
         if (current != 0 && stateEvery > 0 && Math.floorMod(SimRandom.mix(current), (long) stateEvery) == 0) {
             compareState(-current);
         }
@@ -115,7 +117,7 @@ public final class WatchedMachine implements Machine {
         return text.toString();
     }
 
-    /** Compares the state after everything that was applied with other nodes', and with a restored copy. */
+    /** Compares the current state with the states of the other nodes, and with a copy restored from a snapshot. */
     public void compareState() {
         compareState(position);
     }
@@ -210,7 +212,7 @@ public final class WatchedMachine implements Machine {
         return machine.info();
     }
 
-    /** Passes on the machine's calls, and checks writes. */
+    /** Forwards the state machine's calls to the real applier, and records the results of writes. */
     private final class Watching implements Applier {
         private final Applier applier;
         private final Command command;

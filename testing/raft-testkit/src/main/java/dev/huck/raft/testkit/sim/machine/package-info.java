@@ -1,2 +1,2 @@
-/** State machines whose results tell in which order everything happened. */
+/** The simulator's state machines, whose results reveal the order in which commands were applied. */
 package dev.huck.raft.testkit.sim.machine;

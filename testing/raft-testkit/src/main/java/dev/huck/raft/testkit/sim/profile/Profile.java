@@ -10,22 +10,23 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * The random settings of a run: kinds and rates of faults, speed of disks and networks, and the clients' behaviour.
- * Runs differ a lot on purpose, as a constant mix of everything would hide the effects of single faults.
+ * The random settings of a simulation run: kinds and rates of faults, speed of disks and networks, and the clients'
+ * behaviour. Runs differ a lot on purpose, because a constant mix of all faults would hide the effects of single
+ * faults.
  */
 public final class Profile {
     private static final long MILLI = 1_000_000L;
 
-    /** By kind; an array, as it is read several times per event. */
+    /** The rate of each kind of fault. This is an array for speed, because it is read several times per event. */
     private final double[] rates = new double[FaultKind.values().length];
 
     private final Set<FaultKind> happened = EnumSet.noneOf(FaultKind.class);
 
     // ---- the cluster
 
-    /** Number of machines in the initial cluster. */
+    /** Number of voters in the initial cluster. */
     public int voters = 3;
-    /** Number of additional machines. */
+    /** Number of additional hosts that are not initially members. */
     public int spares;
     /** The nodes' read consistency. */
     public Consistency consistency = Consistency.HIGH;
@@ -33,58 +34,60 @@ public final class Profile {
     public Durability durability = Durability.HIGH;
     /** Whether followers serve reads after asking the leader. */
     public boolean followerReads;
-    /** Whether they forward commands. */
+    /** Whether followers forward commands to the leader. */
     public boolean forward;
     /** Whether leaders let other members send snapshots. */
     public boolean snapshotsFromMembers;
-    /** Share of batches before which a client changes its read settings. */
+    /** The probability that a client changes its read settings before a batch. */
     public double ownReads;
     /** The nodes' limits, usually tiny. */
     public Limits limits = Limits.DEFAULT;
-    /** Memory for clients' commands, often so little that commands are refused and replies can't be kept. */
+    /**
+     * The memory budget for clients' commands, often so small that commands are refused and replies can't be buffered.
+     */
     public long memory = 1 << 20;
     /** Log bytes between snapshots. */
     public long snapshotBytes = 1 << 20;
 
-    // ---- its world
+    // ---- the network and the disks
 
-    /** Minimum time of a frame, in nanoseconds. */
+    /** The minimum network delay of a frame, in nanoseconds. */
     public long minDelay = 10_000;
-    /** Average additional time, in nanoseconds. */
+    /** The average additional network delay of a frame, in nanoseconds. */
     public long meanDelay = MILLI;
     /** Average duration of a sync. */
     public long syncNanos = MILLI;
-    /** Duration of the faults. */
+    /** The duration of the phase in which faults are injected. */
     public long chaosNanos = MILLI;
 
-    // ---- what clients do
+    // ---- the clients
 
     /** Number of clients. */
     public int clients;
     /** Maximum number of commands in a batch. */
     public int pipeline = 1;
-    /** Average time between batches. */
+    /** The average time between a client's batches. */
     public long thinkNanos = MILLI;
-    /** Whether clients use append-only lists instead of numbers. */
+    /** Whether clients use append-only lists instead of integer registers. */
     public boolean lists;
-    /** Whether clients use queues, wait for their elements, and see them expire. */
+    /** Whether clients use queues with blocking takes and expiring elements. */
     public boolean queues;
-    /** Share of reads. */
+    /** The fraction of operations that are reads. */
     public double reads;
 
     /** Number of additional clients that only read, with a staleness bound. */
     public int readers;
 
-    /** Clients start at this time. */
+    /** Clients send no new commands before this time. */
     public long silentUntil;
 
-    /** The clients with sessions. */
+    /** The settings of the clients that use sessions. */
     public SessionMix sessions = SessionMix.NONE;
 
-    /** Creates a run without clients and faults. */
+    /** Creates a profile without clients and faults. */
     public Profile() {}
 
-    /** Chooses the settings of a run. Everything else is independent of the allowed kinds of faults. */
+    /** Chooses the settings of a run. The allowed kinds of faults do not influence any other setting. */
     public static Profile draw(SimWorld world, Set<FaultKind> kinds) {
         SimRandom random = world.random("profile");
         Profile drawn = new Profile();
@@ -128,14 +131,14 @@ public final class Profile {
     /**
      * Returns the rate of a kind of fault.
      *
-     * @return its share, or the average milliseconds between two faults; 0 for never
+     * @return a probability, or the average milliseconds between two faults; 0 for never
      */
-    @SuppressWarnings("EnumOrdinal") // never used outside of this run
+    @SuppressWarnings("EnumOrdinal") // the ordinal is never stored outside this run
     public double rate(FaultKind kind) {
         return rates[kind.ordinal()];
     }
 
-    /** Decides whether a fault of a kind that is a share of something occurs now. */
+    /** Decides at random whether a fault whose rate is a probability occurs now. */
     public boolean happens(SimRandom random, FaultKind kind) {
         boolean does = random.chance(rate(kind));
         if (does) {
@@ -149,13 +152,13 @@ public final class Profile {
         happened.add(kind);
     }
 
-    /** Returns the kinds that have occurred. */
+    /** Returns the kinds of faults that have occurred. */
     public Set<FaultKind> happened() {
         return happened;
     }
 
     /**
-     * Whether the run has something that most don't have.
+     * Whether the run has a feature that most runs lack.
      *
      * @param what {@code queues}, {@code forward} or the {@linkplain FaultKind#label label} of a kind of fault
      */
@@ -201,7 +204,7 @@ public final class Profile {
         return this;
     }
 
-    /** Usually three or five, like most clusters. */
+    /** Maps a random choice to a number of voters: usually three or five, as in most real clusters. */
     private static int voters(int choice) {
         return switch (choice) {
             case 0 -> 1;
@@ -227,7 +230,7 @@ public final class Profile {
                 0,
                 0,
                 0,
-                200 + random.nextInt(400)); // Not less, as the largest snapshot has to be transferred within seconds.
+                200 + random.nextInt(400)); // Chunks are no smaller than this, because the largest snapshot has to be transferred within seconds.
     }
 
     private static Durability durability(SimRandom random) {
@@ -240,7 +243,7 @@ public final class Profile {
         return choice < 6 ? Consistency.HIGH : choice < 9 ? Consistency.MEDIUM : Consistency.LOW;
     }
 
-    /** For people. */
+    /** Describes the profile for the trace. */
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder(lists ? "lists; " : queues ? "queues; " : "numbers; ");

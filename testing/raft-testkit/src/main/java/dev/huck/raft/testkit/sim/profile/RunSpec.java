@@ -10,17 +10,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Specifies a run. The seed determines everything; the other values leave parts of it out. The text format is that of
- * the options of {@code bin/huck-sim}.
+ * Specifies a simulation run. The seed determines the whole run; the other values leave out some of its faults. The
+ * text format is that of the options of {@code bin/huck-sim}.
  *
- * @param seed any number
+ * @param seed the seed of all random choices
  * @param faults the allowed kinds of faults; the run has some of them
- * @param millis maximum duration of the faults in virtual time; 0 for that of the seed
+ * @param millis maximum duration of the faults in virtual time; 0 for the duration that the seed chooses
  * @param only the single faults to inject, such as {@code crash.3}; null for all
  */
 public record RunSpec(long seed, Set<FaultKind> faults, long millis, @Nullable Set<String> only) {
 
-    /** Makes immutable copies. */
+    /** Makes immutable copies of the sets. */
     public RunSpec {
         faults = faults.isEmpty() ? Set.of() : Collections.unmodifiableSet(EnumSet.copyOf(faults));
         only = only == null ? null : Collections.unmodifiableSet(new TreeSet<>(only));
@@ -29,42 +29,26 @@ public record RunSpec(long seed, Set<FaultKind> faults, long millis, @Nullable S
         }
     }
 
-    /**
-     * Returns the complete run of a seed.
-     *
-     * @param seed any number
-     * @return the run
-     */
+    /** Returns the complete run of a seed. */
     public static RunSpec of(long seed) {
         return new RunSpec(seed, FaultKind.all(), 0, null);
     }
 
-    /**
-     * Returns the same run with other kinds of faults.
-     *
-     * @param kinds the allowed kinds
-     * @return the run
-     */
+    /** Returns the same run with other kinds of faults. */
     public RunSpec withFaults(Set<FaultKind> kinds) {
         return new RunSpec(seed, kinds, millis, only);
     }
 
     /**
-     * Returns a shorter run.
+     * Returns the same run with a shorter phase of faults.
      *
      * @param most maximum duration of the faults in milliseconds
-     * @return the run
      */
     public RunSpec withMillis(long most) {
         return new RunSpec(seed, faults, most, only);
     }
 
-    /**
-     * Returns the same run with only some of the single faults.
-     *
-     * @param occurrences the faults to inject
-     * @return the run
-     */
+    /** Returns the same run with only some of the single faults. */
     public RunSpec withOnly(Set<String> occurrences) {
         return new RunSpec(seed, faults, millis, occurrences);
     }
@@ -73,8 +57,7 @@ public record RunSpec(long seed, Set<FaultKind> faults, long millis, @Nullable S
      * Parses a run in the format of {@link #toString}.
      *
      * @param text for example {@code --seed 42 --faults crash,loss --millis 2500 --only crash.1,crash.4}
-     * @return the run
-     * @throws IllegalArgumentException if it is invalid
+     * @throws IllegalArgumentException if the text is invalid
      */
     public static RunSpec parse(String text) {
         String[] words = text.strip().split("\\s+");
@@ -100,10 +83,9 @@ public record RunSpec(long seed, Set<FaultKind> faults, long millis, @Nullable S
     }
 
     /**
-     * Parses a list of kinds.
+     * Parses a list of kinds of faults.
      *
      * @param list names separated by commas; {@code none} for none, {@code all} for all
-     * @return the kinds
      */
     public static Set<FaultKind> kinds(String list) {
         Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
@@ -121,7 +103,6 @@ public record RunSpec(long seed, Set<FaultKind> faults, long millis, @Nullable S
      * Parses a list of single faults.
      *
      * @param list such as {@code crash.1,pause.2}; {@code none} for none
-     * @return the faults
      */
     public static Set<String> occurrences(String list) {
         Set<String> occurrences = new TreeSet<>(List.of(list.split(",")));

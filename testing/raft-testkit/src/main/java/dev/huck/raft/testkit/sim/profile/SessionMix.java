@@ -9,7 +9,7 @@ import java.time.Duration;
  * are full.
  *
  * @param clients number of clients with a session
- * @param lost share of lost batches of replies
+ * @param lost the probability that a client drops a batch of replies
  * @param window maximum number of pending commands of a client
  * @param expiryMillis time after which an idle session expires
  * @param most maximum number of sessions
@@ -19,7 +19,7 @@ import java.time.Duration;
 public record SessionMix(
         int clients, double lost, int window, long expiryMillis, int most, int replyBytes, long totalBytes) {
 
-    /** Nobody uses sessions. */
+    /** The settings of a run in which no client uses sessions. */
     static final SessionMix NONE = new SessionMix(0, 0, 1, 3_600_000, 10, 1_000, 10_000);
 
     static SessionMix draw(SimRandom random) {
@@ -30,7 +30,7 @@ public record SessionMix(
                 1 + random.nextInt(6),
                 random.chance(0.5) ? 3_600_000 : 500 + random.nextLong(6_000),
                 random.chance(0.3) ? 1 + random.nextInt(3) : 100,
-                // A reply takes 53 bytes; replies that are not kept at all are covered by unit tests.
+                // A reply takes 53 bytes; replies that are too large to be cached at all are covered by unit tests.
                 tiny ? 21 + random.nextInt(200) : 100_000,
                 random.chance(0.3) ? 200 + random.nextLong(600) : 100_000);
     }

@@ -3,7 +3,7 @@ package dev.huck.raft.testkit.sim.world;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** The faults of a machine's disk. They outlive processes. */
+/** The active and pending faults of a host's disk. They outlive the host's processes. */
 public final class DiskTrouble {
     private boolean changeFails;
     private IoGate.@Nullable Device syncFails;
@@ -12,27 +12,27 @@ public final class DiskTrouble {
     private long hangs;
     private boolean stuck;
 
-    /** The next change fails halfway. */
+    /** Makes the next write fail halfway. */
     public void failChange() {
         changeFails = true;
     }
 
-    /** The next sync of the log or of a file fails. Later syncs report success. */
+    /** Makes the next sync of the log or of a file fail. Later syncs report success. */
     public void failSync(IoGate.Device device) {
         syncFails = device;
     }
 
-    /** Whether such a failure is still pending. */
+    /** Whether an injected failure of a write or a sync is still pending. */
     boolean isArmed() {
         return changeFails || syncFails != null;
     }
 
-    /** Every operation fails from now on. */
+    /** Makes every disk operation fail from now on. */
     public void die() {
         dead = true;
     }
 
-    /** The disk is full for a while. */
+    /** Makes the disk full until the given time. */
     public void fill(long until) {
         fullUntil = Math.max(fullUntil, until);
     }
@@ -42,7 +42,7 @@ public final class DiskTrouble {
         hangs = nanos;
     }
 
-    /** Syncs hang forever. */
+    /** Makes all syncs hang forever. */
     public void stick() {
         stuck = true;
     }

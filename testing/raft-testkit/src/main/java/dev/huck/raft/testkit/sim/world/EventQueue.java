@@ -3,7 +3,10 @@ package dev.huck.raft.testkit.sim.world;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Future events, the next one first: a binary heap. Java's own costs more, as it has to call a comparator. */
+/**
+ * A binary heap of future events, ordered by time. {@code PriorityQueue} is slower, because it has to call a
+ * comparator.
+ */
 final class EventQueue {
     private @Nullable SimEvent[] heap = new SimEvent[1024];
     private int size;
@@ -40,7 +43,7 @@ final class EventQueue {
         return first;
     }
 
-    /** Puts an event in place of the first. */
+    /** Replaces the root of the heap with an event, and sifts that event down. */
     private void sink(SimEvent event) {
         int place = 0;
         for (int child = 1; child < size; child = 2 * place + 1) {
@@ -56,7 +59,7 @@ final class EventQueue {
         heap[place] = event;
     }
 
-    @SuppressWarnings("NullAway") // all places below the size are taken
+    @SuppressWarnings("NullAway") // all slots below the size are occupied
     private SimEvent at(int place) {
         return heap[place];
     }

@@ -10,29 +10,29 @@ public interface IoCost {
     IoCost NONE = force -> {};
 
     /**
-     * Spends the operation's time.
+     * Advances virtual time by the duration of one operation.
      *
      * @param force whether the operation waits for the disk
      */
     void spend(boolean force);
 
     /**
-     * How long a stage pauses before its next task because its disk or machine is slow.
+     * Returns how long a thread stalls before its next task because the disk or the state machine is slow.
      *
-     * @param stage the stage's name
+     * @param stage the thread's name
      */
     default long stall(String stage) {
         return 0;
     }
 
-    /** Why a change fails, after about half of it took effect. Null if it succeeds. */
+    /** Returns the error with which a write fails after about half of it took effect; null if the write succeeds. */
     default @Nullable IOException changeFails() {
         return null;
     }
 
     /**
-     * Why a sync of the log or of a file fails; null if it succeeds. After a failure the unsynced data is lost, and no
-     * later sync writes it.
+     * Returns the error with which a sync of the log or of a file fails; null if the sync succeeds. After a failure the
+     * unsynced data is lost, and no later sync writes it.
      */
     default @Nullable IOException syncFails(IoGate.Device device) {
         return null;

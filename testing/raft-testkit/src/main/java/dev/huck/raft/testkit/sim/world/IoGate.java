@@ -4,8 +4,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every I/O operation of a process passes this gate, so the process can be killed at any of them: before, during or
- * after.
+ * Every I/O operation of a simulated process reports to this object, so that the process can be killed before, during
+ * or after any operation.
  */
 public final class IoGate {
     /** The point of an operation at which the process dies. */
@@ -23,7 +23,7 @@ public final class IoGate {
         }
     }
 
-    /** The kinds of syncs. */
+    /** The target of a sync: the log or a file. */
     public enum Device {
         LOG,
         FILE
@@ -36,7 +36,10 @@ public final class IoGate {
     private long fatalForce = -1;
     private long fatal = -1;
     private Where where = Where.BEFORE;
-    /** If this was synced, the process dies before the other one is synced in the same event. Null for never. */
+    /**
+     * The process dies if it syncs this target and then, in the same event, is about to sync the other target. Null for
+     * never.
+     */
     private @Nullable Device fatalFirst;
 
     private LongSupplier event = () -> 0;
@@ -45,8 +48,6 @@ public final class IoGate {
     private boolean diedBetween;
 
     /**
-     * Creates a gate.
-     *
      * @param die marks the process as dead
      */
     public IoGate(Runnable die) {
@@ -54,10 +55,10 @@ public final class IoGate {
     }
 
     /**
-     * Kills the process at a later operation.
+     * Schedules a crash at a later I/O operation.
      *
-     * @param count which operation from now; 1 is the next
-     * @param place the point of that operation
+     * @param count the number of the operation, counted from now; 1 is the next
+     * @param place the point within that operation
      */
     public void arm(int count, Where place) {
         fatal = operations + count;
@@ -65,18 +66,18 @@ public final class IoGate {
     }
 
     /**
-     * Kills the process when something is written but not yet synced.
+     * Schedules a crash just before a later sync, when data is written but not yet synced.
      *
-     * @param count which sync from now; 1 is the next
+     * @param count the number of the sync, counted from now; 1 is the next
      */
     public void armForce(int count) {
         fatalForce = forces + count;
     }
 
     /**
-     * Kills the process between the two syncs of a write that needs both.
+     * Schedules a crash between the two syncs of a write that syncs both the log and a file.
      *
-     * @param first what is synced first; the other one follows in the same event
+     * @param first the target that is synced first; the other target follows in the same event
      * @param number the current event's number
      */
     public void armBetween(Device first, LongSupplier number) {
@@ -85,17 +86,17 @@ public final class IoGate {
         synced = null;
     }
 
-    /** Cancels a planned death between two syncs. */
+    /** Cancels a scheduled crash between two syncs. */
     public void disarmBetween() {
         fatalFirst = null;
     }
 
-    /** Whether the process died between two syncs. Then only the second may be lost. */
+    /** Whether the process died between two syncs. In that case only the data of the second sync may be lost. */
     public boolean diedBetween() {
         return diedBetween;
     }
 
-    /** Cancels a planned death. */
+    /** Cancels all scheduled crashes. */
     public void disarm() {
         disarmBetween();
         if (!dead) {
@@ -110,7 +111,7 @@ public final class IoGate {
     }
 
     /**
-     * Begins an operation.
+     * Marks the start of an I/O operation.
      *
      * @return true if the process dies during this operation: apply a part of it, then call {@link #crash}
      */
@@ -128,7 +129,7 @@ public final class IoGate {
         return true;
     }
 
-    /** Begins a sync. It is atomic, so dying during it is the same as dying before it. */
+    /** Marks the start of a sync. A sync is atomic, so a crash during it is the same as a crash before it. */
     void enterForce(Device device) {
         forces++;
         if (fatalFirst != null) {
@@ -144,7 +145,7 @@ public final class IoGate {
         }
     }
 
-    /** Ends an operation. */
+    /** Marks the end of an I/O operation, at which the process may crash. */
     public void leave() {
         if (operations == fatal) {
             throw crash();

@@ -5,7 +5,7 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.core.env.Environment;
 import java.util.function.Supplier;
 
-/** Opens the node under test. */
+/** Opens the node under test in a simulated process. */
 @FunctionalInterface
 public interface NodeFactory {
 

@@ -5,14 +5,14 @@ import dev.huck.raft.core.check.CoreView;
 import dev.huck.raft.core.check.NodeView;
 import dev.huck.raft.core.consensus.Held;
 
-/** A running node, with access to its core's state. */
+/** A running node, with access to the state of its consensus core. */
 public interface NodeHandle {
 
     Node node();
 
     CoreView core();
 
-    /** The core's memory use by its own count. */
+    /** The core's memory use according to its own counters. */
     Held held();
 
     /** The core's memory use, counted again from scratch. */
@@ -24,6 +24,6 @@ public interface NodeHandle {
     /** The memory use of the node outside its core. */
     NodeView memory();
 
-    /** Starts to stop the node like {@link Node#close}, without waiting for the end. */
+    /** Begins to stop the node as {@link Node#close} does, without waiting until it has stopped. */
     void stop();
 }

@@ -12,16 +12,19 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A client's connection to a process. It keeps the order in both directions and is closed when the process dies. */
+/**
+ * A simulated client's connection to a process. It preserves order in both directions, and is closed when the process
+ * dies.
+ */
 public final class SimConnection implements ClientConnection {
-    /** The client's end. */
+    /** The client's end of a connection, which receives replies and the notice that the connection was closed. */
     public interface Peer {
         void replied(SimConnection connection, List<SimReply> replies);
 
         void closed(SimConnection connection);
     }
 
-    /** One client in this many reads slowly: it accepts no more replies while some are on their way to it. */
+    /** One client in this many reads slowly: its connection is not writable while replies are in flight. */
     private static final int SLOW = 8;
 
     private final SimWorld world;
@@ -36,7 +39,10 @@ public final class SimConnection implements ClientConnection {
     private boolean open = true;
     private boolean reading = true;
     private int repliesOnTheWay;
-    /** Then later replies go nowhere, and must not wait for a client that will never read them. */
+    /**
+     * Once the node has closed the connection, later replies are discarded, and must not wait for a client that will
+     * never read them.
+     */
     private boolean isClosedByNode;
 
     private long lastToClient;
@@ -64,7 +70,7 @@ public final class SimConnection implements ClientConnection {
         });
     }
 
-    /** The client sends several commands at once. */
+    /** Sends several commands from the client at once. */
     public void send(List<Command> commands, long detail) {
         toServer(Kind.COMMANDS, detail, () -> {
             unread.add(commands);
@@ -72,13 +78,13 @@ public final class SimConnection implements ClientConnection {
         });
     }
 
-    /** The client closes the connection. */
+    /** Closes the connection from the client's side. */
     public void leave() {
         open = false;
         toServer(Kind.CONNECTION, 1, this::endSession);
     }
 
-    /** The process has died. The client notices, unless the whole machine is gone. */
+    /** Breaks the connection because the process has died. The client may not notice if the whole host lost power. */
     public void cut(boolean noticed) {
         if (noticed) {
             closeClient();
@@ -91,7 +97,7 @@ public final class SimConnection implements ClientConnection {
         return reading;
     }
 
-    /** The node's session; null until the node has accepted the connection. */
+    /** Returns a view of the node's handler for this connection; null until the node has accepted the connection. */
     @Nullable
     public ConnectionView held() {
         return session instanceof ConnectionView view ? view : null;
@@ -207,9 +213,9 @@ public final class SimConnection implements ClientConnection {
     }
 
     /**
-     * Data is sent in the order it was written. A long task runs at the moment it begins, so its output may be due in
-     * the future, and is lost if the process dies before then. The same applies to anything that other stages write
-     * after it.
+     * Returns when the next data leaves the node; data is sent in the order in which it was written. A long task runs
+     * at the moment it begins, so its output may be due in the future, and is lost if the process dies before then. The
+     * same applies to any data that other threads write after that output.
      */
     private long leaves() {
         lastLeft = Math.max(lastLeft, world.now());
@@ -220,7 +226,10 @@ public final class SimConnection implements ClientConnection {
         return 20_000 + random.exponential(200_000);
     }
 
-    /** Collects replies until they are flushed. Of an aggregate it only keeps that there was one. */
+    /**
+     * Collects replies until they are flushed. An array, map or set is recorded only as a placeholder, without its
+     * elements.
+     */
     private final class Sink implements ReplySink {
         /** Number of missing elements for each open aggregate, innermost last. */
         private final Deque<Integer> pending = new ArrayDeque<>();

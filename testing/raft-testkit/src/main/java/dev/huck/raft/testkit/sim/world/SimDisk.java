@@ -12,9 +12,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A machine's disk for small files. Unsynced changes survive the death of a process, but not always a power failure.
- * Then each changed block of 512 bytes is kept, lost or torn independently, and each creation, renaming and deletion in
- * a folder is kept or lost independently.
+ * A simulated host's disk for small files. Unsynced changes survive the death of a process, but not always a power
+ * failure. In a power failure, each changed block of 512 bytes is kept, lost or torn independently, and each creation,
+ * renaming and deletion in a folder is kept or lost independently.
  */
 public final class SimDisk {
     /** The unit that disks usually write atomically. */
@@ -23,7 +23,7 @@ public final class SimDisk {
     private final TreeMap<String, Inode> files = new TreeMap<>();
     private final TreeMap<String, Inode> durableNames = new TreeMap<>();
     private final List<NameChange> unforced = new ArrayList<>();
-    /** Whether a sync of a folder has failed. Its changes stay visible, but no later sync writes them. */
+    /** Whether a sync of a folder has failed. The folder's changes stay visible, but no later sync writes them. */
     private boolean namesLost;
 
     private boolean ownNamesLost;
@@ -50,7 +50,7 @@ public final class SimDisk {
         private int length;
         private byte[] forced = new byte[0];
         private final BitSet dirty = new BitSet();
-        /** Blocks whose sync failed. They stay visible, and the system considers them written. */
+        /** Blocks whose sync failed. They stay visible, and the operating system considers them written. */
         private final BitSet lost = new BitSet();
 
         private boolean rotten;
@@ -64,7 +64,7 @@ public final class SimDisk {
             }
         }
 
-        /** Marks a block as changed, also after a failed sync. */
+        /** Marks blocks as dirty, even if their last sync failed. */
         private void dirty(int from, int to) {
             dirty.set(from, to);
             lost.clear(from, to);
@@ -100,7 +100,7 @@ public final class SimDisk {
             dirty.clear();
         }
 
-        /** Whether everything visible is on the disk. */
+        /** Marks the whole visible content as being on disk. */
         void settle() {
             forced = Arrays.copyOf(bytes, length);
             dirty.clear();
@@ -115,7 +115,7 @@ public final class SimDisk {
             }
         }
 
-        /** Keeps what survives a power failure. Returns whether anything was lost. */
+        /** Reduces the content to the data that survives a power failure. Returns whether any data was lost. */
         boolean powerCut(SimRandom random) {
             if (dirty.isEmpty() && lost.isEmpty()) {
                 return false;
@@ -146,9 +146,9 @@ public final class SimDisk {
     }
 
     /**
-     * Simulates a power failure. Objects that had the disk open must no longer be used.
+     * Simulates a power failure. Objects that had the disk open must not be used afterwards.
      *
-     * @param random chooses what survives
+     * @param random chooses which unsynced data survives
      * @return whether written data was lost
      */
     public boolean powerCut(SimRandom random) {
@@ -224,7 +224,7 @@ public final class SimDisk {
         unforced.clear();
     }
 
-    /** @return a copy of the disk, as a backup would be */
+    /** Returns a copy of the disk's visible content, like a backup. */
     public SimDisk copy() {
         SimDisk copy = new SimDisk();
         files.forEach((name, inode) -> {
@@ -246,12 +246,12 @@ public final class SimDisk {
         durableNames.putAll(files);
     }
 
-    /** @return a copy with only the synced data; this disk does not change */
+    /** Returns a copy with only the synced data; this disk does not change. */
     public SimDisk afterPowerCut() {
         return afterPowerCut(name -> true);
     }
 
-    /** @return the same, but only with the files of the top folder */
+    /** Returns a copy with only the synced data of the files in the top folder. */
     public SimDisk topAfterPowerCut() {
         return afterPowerCut(name -> isIn("", name));
     }
@@ -275,7 +275,7 @@ public final class SimDisk {
      * The files of a folder whose names would survive a power failure.
      *
      * @param folder empty for the top folder
-     * @return in alphabetical order
+     * @return the names in alphabetical order
      */
     public List<String> durableNames(String folder) {
         List<String> names = new ArrayList<>();
@@ -287,7 +287,7 @@ public final class SimDisk {
         return names;
     }
 
-    /** @return the names of all files, for traces */
+    /** Returns the names of all files. */
     public List<String> names() {
         return List.copyOf(files.keySet());
     }
@@ -295,9 +295,8 @@ public final class SimDisk {
     /**
      * Opens the disk for a process.
      *
-     * @param gate the process's gate
-     * @param cost the cost of each operation
-     * @return the disk
+     * @param gate the process's crash injector
+     * @param cost decides the duration and failures of each operation
      */
     public Disk mount(IoGate gate, IoCost cost) {
         return new Mounted(gate, cost);
@@ -403,7 +402,7 @@ public final class SimDisk {
             }
         }
 
-        /** Operations on names are atomic, so dying during one is the same as dying before it. */
+        /** Operations on names are atomic, so a crash during such an operation is the same as a crash before it. */
         private void begin(boolean force) {
             cost.spend(force);
             if (force) {

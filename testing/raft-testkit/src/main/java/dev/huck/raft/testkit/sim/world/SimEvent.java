@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimEvent {
     /** The kind of an event, for the trace and its hash. */
     public enum Kind {
-        /** A stage runs a task. */
+        /** A simulated thread runs a task. */
         TASK(1),
         /** A node's timer fires. */
         TIMER(2),
@@ -18,13 +18,13 @@ public final class SimEvent {
         CONNECTION(5),
         /** Replies arrive at a client. */
         REPLIES(6),
-        /** A client does something. */
+        /** A client takes its next step. */
         CLIENT(7),
         /** A fault begins or ends. */
         FAULT(8),
         /** A node starts. */
         START(9),
-        /** The simulation's own checks. */
+        /** The simulation runs one of its own checks or control actions. */
         CONTROL(10);
 
         /** The kind's code in the trace hash. */
@@ -58,7 +58,7 @@ public final class SimEvent {
         this.action = action;
     }
 
-    /** Whether a stage of this name ran a task. */
+    /** Whether this event is a task of the thread with the given name. */
     public boolean isTaskOf(String stage) {
         return kind == Kind.TASK && detail == stage.hashCode();
     }

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A machine with disks, a clock and at most one running process. */
+/** A simulated computer with disks, a clock and at most one running process. */
 public final class SimHost {
     private final int number;
-    /** The machine whose disks this one has, usually itself. */
+    /** The number of the host whose disks this host has: its own number, unless the disks were copied. */
     private int copyOf;
 
     private String address;
@@ -30,13 +30,13 @@ public final class SimHost {
     private long wallOffset;
     private int boot;
     private final DiskTrouble trouble = new DiskTrouble();
-    /** One copy of the node file is damaged. If a write tears the other one, the node can't start. */
+    /** Whether one copy of the node file is damaged. If a write then tears the other copy, the node can't start. */
     private boolean rotten;
-    /** Its disk was lost, so its node must wait until it is told to join. */
+    /** Whether the disk was lost, so that the node must not start until it is told to join. */
     private boolean lost;
 
     private int rottenCopy = -1;
-    /** Its node will never run again. */
+    /** Whether the host's node will never run again. */
     private boolean gone;
 
     private @Nullable SimProcess process;
@@ -53,11 +53,9 @@ public final class SimHost {
     private List<LogPosition> forgotten = List.of();
 
     /**
-     * Creates a machine.
-     *
-     * @param number from 0
-     * @param address where its node is reached
-     * @param random this machine's own generator
+     * @param number the host's number, from 0
+     * @param address the address of the host's node
+     * @param random the host's own random generator
      */
     public SimHost(int number, String address, SimRandom random) {
         this.number = number;
@@ -72,17 +70,17 @@ public final class SimHost {
         return number;
     }
 
-    /** Its node's id. It stays the same when the address or the disks change. */
+    /** Returns the node's id, which stays the same when the address or the disks change. */
     public String nodeId() {
         return "n" + (copyOf + 1);
     }
 
-    /** Whether this is or was its address. */
+    /** Whether the given address is or was this host's address. */
     public boolean wasAt(String at) {
         return at.substring(at.lastIndexOf('.')).equals(address.substring(address.lastIndexOf('.')));
     }
 
-    /** The last configuration its node used; empty for a new node. */
+    /** Returns the last configuration that the node used; empty for a new node. */
     public Configuration configuration() {
         return configuration;
     }
@@ -105,7 +103,7 @@ public final class SimHost {
         return learner;
     }
 
-    /** Whether its node joins as a permanent learner. */
+    /** Sets whether the node joins as a permanent learner. */
     public void learner(boolean stays) {
         learner = stays;
     }
@@ -114,12 +112,12 @@ public final class SimHost {
         return readmitted;
     }
 
-    /** Whether its node joins in place of the member it was before its disks were lost. */
+    /** Sets whether the node joins in place of the member that it was before its disks were lost. */
     public void readmitted(boolean takes) {
         readmitted = takes;
     }
 
-    /** The newest protocol version its node may use; 0 for no limit. */
+    /** Returns the newest protocol version that the node may use; 0 for no limit. */
     public int protocolMax() {
         return protocolMax;
     }
@@ -129,8 +127,8 @@ public final class SimHost {
     }
 
     /**
-     * Upgrades its node after a refusal because of its old build. Returns false if that can't be the reason: a late
-     * refusal may belong to an earlier start.
+     * Upgrades the node after it was refused because of its old build. Returns false at the third refusal, when the
+     * build can't be the reason; a second refusal may belong to an earlier start.
      */
     public boolean takeNewestBuild() {
         protocolMax = 0;
@@ -138,7 +136,7 @@ public final class SimHost {
         return ++refusals < 3;
     }
 
-    /** The newest version of its state machine's commands. */
+    /** Returns the newest state machine version that the node supports. */
     public int machineMax() {
         return machineMax;
     }
@@ -147,7 +145,7 @@ public final class SimHost {
         machineMax = version;
     }
 
-    /** Whether its node has been started before. */
+    /** Whether the node has been started before. */
     public boolean isFormed() {
         return formed;
     }
@@ -168,7 +166,7 @@ public final class SimHost {
         return log;
     }
 
-    /** Which copy of the node file may be damaged. Stays the same until the node's next start. */
+    /** Returns which copy of the node file may be damaged. The choice stays the same until the node's next start. */
     public int rottenCopy(SimRandom choice) {
         if (rottenCopy < 0) {
             rottenCopy = choice.nextInt(2);
@@ -188,39 +186,43 @@ public final class SimHost {
         rotten = true;
     }
 
-    /** The complete snapshots that would survive a power failure, by name. */
+    /** Returns the names of the complete, undamaged snapshots that would survive a power failure. */
     public List<String> wholeSnapshots() {
         return disk.durableNames("snapshots").stream()
                 .filter(name -> isSnapshot(name) && !disk.isRotten(name))
                 .toList();
     }
 
-    /** Whether the log has lost entries that no complete snapshot covers. */
+    /** Whether the log has compacted entries that no intact snapshot covers. */
     public boolean lacksSnapshot() {
         return log.base().index() > 0
                 && wholeSnapshots().stream()
                         .noneMatch(name -> snapshotIndex(name) >= log.base().index());
     }
 
-    /** Whether its disks are damaged, known or not, so that its node forgets promises at its next start. */
+    /**
+     * Whether the disks are damaged, detected or not, so that the node loses votes or acknowledged entries at its next
+     * start.
+     */
     public boolean isDamaged() {
         return rotten || log.isDamaged() || lacksSnapshot() || trustsRottenSnapshot();
     }
 
     /**
-     * Whether the newest snapshot is damaged. Its node does not know, and may drop the entries it covers from the log.
+     * Whether the newest snapshot is damaged. The node does not know that, and may compact the entries that the
+     * snapshot covers.
      */
     private boolean trustsRottenSnapshot() {
         long newest = durableSnapshot();
         return newest > 0 && wholeSnapshots().stream().noneMatch(name -> snapshotIndex(name) == newest);
     }
 
-    /** Whether its node has found damage on its disks and must stop. */
+    /** Whether the node has detected damage on its disks and must stop. */
     boolean hasMetDamage() {
         return log.isFoundDamaged() || lacksSnapshot();
     }
 
-    /** Notes that its node has started, which repaired the node file and dropped untrusted data. */
+    /** Records that the node has started, which repaired the node file and dropped untrusted data. */
     void started() {
         suspect |= failing && !trouble.isArmed();
         failing &= trouble.isArmed();
@@ -236,7 +238,7 @@ public final class SimHost {
         lost = gone;
     }
 
-    /** Whether a file in the snapshot folder is a complete snapshot. Its name then ends with its index. */
+    /** Whether a file in the snapshot folder is a complete snapshot, whose name ends with its index. */
     public static boolean isSnapshot(String name) {
         int dash = name.lastIndexOf('-');
         for (int i = dash + 1; i < name.length(); i++) {
@@ -270,7 +272,10 @@ public final class SimHost {
         return Math.max(log.durableLast(), durableSnapshot());
     }
 
-    /** A snapshot gets its final name, which ends with its index, when it is complete. */
+    /**
+     * Returns the index of the newest snapshot that would survive a power failure. A snapshot gets its final name,
+     * which ends with its index, when it is complete.
+     */
     public long durableSnapshot() {
         long newest = 0;
         for (String name : disk.durableNames("snapshots")) {
@@ -298,7 +303,7 @@ public final class SimHost {
         this.process = running;
     }
 
-    /** The address its node was told to join at; null for the founder. */
+    /** Returns the address at which the node was told to join; null for the node that creates the cluster. */
     @Nullable
     public String join() {
         return join;
@@ -308,7 +313,10 @@ public final class SimHost {
         this.join = address;
     }
 
-    /** How many nodes with empty disks its node forms a cluster with; 0 if it joins one, or founds its own. */
+    /**
+     * Returns the number of empty nodes that bootstrap a cluster together with this one; 0 if this node joins a cluster
+     * or creates one alone.
+     */
     public int expect() {
         return expect;
     }
@@ -321,27 +329,27 @@ public final class SimHost {
         return process != null && process.isAlive();
     }
 
-    /** The error of the machine's monotonic clock in parts per million. */
+    /** Sets the error of the host's monotonic clock, in parts per million. */
     public void drift(long ppm) {
         this.clockPpm = ppm;
     }
 
-    /** Notes that a process could not run for some time. */
+    /** Records that a process was paused for some time. */
     void paused(long nanos) {
         pausedNanos += nanos;
     }
 
-    /** Time during which its processes could run. */
+    /** Returns the virtual time so far, minus the time during which the host's processes were paused. */
     public long awakeNanos(long worldNanos) {
         return worldNanos - pausedNanos;
     }
 
     public long monotonic(long worldNanos) {
-        // Not rounded to milliseconds, or a slow clock would step back at each one.
+        // The time is not rounded to milliseconds, because a slow clock would then step back at each millisecond.
         return clockOrigin + worldNanos * (1_000_000 + clockPpm) / 1_000_000;
     }
 
-    /** Converts a duration of this machine's clock to virtual time. */
+    /** Converts a duration on this host's clock to virtual time. */
     long worldNanos(long ownNanos) {
         return ownNanos - ownNanos / (1_000_000 + clockPpm) * clockPpm;
     }
@@ -356,7 +364,7 @@ public final class SimHost {
     }
 
     /**
-     * Simulates a power failure: the process dies, and unsynced data may be lost. Returns whether any was.
+     * Simulates a power failure, in which unsynced data may be lost. Returns whether any data was lost.
      *
      * @param counted whether entries counted as acknowledged before they were synced
      */
@@ -367,7 +375,7 @@ public final class SimHost {
         forget(before);
         lost |= disk.powerCut(random);
         boot++;
-        // Restarts the operating system, and with it the monotonic clock.
+        // The reboot restarts the monotonic clock.
         clockOrigin = random.nextLong(1L << 50);
         return lost;
     }
@@ -382,12 +390,12 @@ public final class SimHost {
         forget(before);
     }
 
-    /** Whether its whole log was lost, and has not come back. */
+    /** Whether the node has lost its whole log and has not recovered yet. */
     public boolean hasLostLog() {
         return hasLostLog;
     }
 
-    /** Notes what its node had acknowledged, if some of that is gone. */
+    /** Records the entries that the node had acknowledged, if some of them are lost. */
     public void forget(List<LogPosition> before) {
         long covered = durableSnapshot();
         if (forgotten.isEmpty()
@@ -397,38 +405,38 @@ public final class SimHost {
         }
     }
 
-    /** Whether entries that its node acknowledged may be missing and have not come back. */
+    /** Whether entries that the node acknowledged may be missing and have not been recovered. */
     public boolean isSuspect() {
         return suspect || failing;
     }
 
-    /** Whether its node must fetch the entries it may have lost. */
+    /** Whether the node must fetch the entries that it may have lost. */
     public boolean hasForgotten() {
         return suspect;
     }
 
-    /** Notes that a write or a sync will fail, after which the next start may forget acknowledged entries. */
+    /** Records that a write or a sync will fail, after which the next start may drop acknowledged entries. */
     public void willFail() {
         failing = true;
     }
 
-    /** Whether such a failure is still pending. */
+    /** Whether an injected failure of a write or a sync is still pending. */
     public boolean isToFail() {
         return failing;
     }
 
-    /** Notes that its disk works again. */
+    /** Repairs the host's disk. */
     public void mend() {
         trouble.mend();
         failing &= log.mayLose();
     }
 
-    /** What its node had acknowledged when it lost some of it. */
+    /** Returns the entries that the node had acknowledged when it lost some of them. */
     public List<LogPosition> forgotten() {
         return forgotten;
     }
 
-    /** Notes that its node has all its acknowledged entries back, or claims to. */
+    /** Records that the node has recovered all its acknowledged entries, or claims to have. */
     public void remembers() {
         suspect = false;
         hasLostLog = false;
@@ -436,10 +444,10 @@ public final class SimHost {
     }
 
     /**
-     * Whether its acknowledgement of an entry counts. It does if the entry is here and durable enough, or was here
-     * before the disk lost it, because the node then elects nobody.
+     * Whether the node's acknowledgement of an entry counts towards a quorum. It counts if the entry is on this host
+     * and durable enough. It also counts if the disk has lost the entry since, because a recovering node does not vote.
      *
-     * @param synced whether the entry must be synced; a configuration always must
+     * @param synced whether the entry must be synced; a configuration entry always must
      */
     public boolean vouchesFor(long index, long term, boolean synced) {
         if (!forgotten.isEmpty()) {
@@ -451,8 +459,8 @@ public final class SimHost {
     }
 
     /**
-     * Copies its disks unless a copy exists. Doesn't copy disks on which it is the only voter: such a copy would lead
-     * without asking anyone, and only clients could notice.
+     * Copies the disks unless a backup exists. Disks on which the node is the only voter are not copied: such a copy
+     * would lead without contacting any peer, and only clients could notice.
      */
     public void backUp() {
         long logged = log.configurationAtMost(log.last().index());
@@ -472,7 +480,7 @@ public final class SimHost {
                 == 1;
     }
 
-    /** Restores the old copy of its disks. Returns false if there is none. */
+    /** Restores the old copy of the disks. Returns false if there is no copy. */
     public boolean revert(SimLog.Observer observer) {
         SimDisk oldDisk = backupDisk;
         SimLog oldLog = backupLog;
@@ -489,7 +497,7 @@ public final class SimHost {
         return true;
     }
 
-    /** Gets a copy of another machine's disks while that machine's node runs. */
+    /** Replaces the disks with a copy of another host's disks while that host's node runs. */
     public void copyDisks(SimHost original) {
         disk.restore(original.disk);
         log = original.log.copy();
@@ -502,32 +510,33 @@ public final class SimHost {
         return backupDisk != null;
     }
 
-    /** The copy of the node file and the snapshots. */
+    /** Returns the backup of the node file and the snapshots. */
     public SimDisk backup() {
         return Objects.requireNonNull(backupDisk, "no backup");
     }
 
     /**
-     * Whether its node belongs to the cluster. A node that waits to be added accepts anyone who knows its random id.
+     * Whether the node already belongs to the cluster. A node that waits to be added accepts frames from any cluster
+     * that knows its random id.
      */
     public boolean isTakenIn() {
         CoreView core = process == null ? null : process.core();
         return core != null && core.term() > 0;
     }
 
-    /** Whether its disks were restored from an old copy. */
+    /** Whether the disks were restored from an old copy. */
     public boolean isReverted() {
         return reverted;
     }
 
-    /** Replaces its disks with empty ones. */
+    /** Replaces the disks with empty ones. */
     public void wipe(SimLog.Observer observer) {
         disk.wipe();
         configuration = Configuration.EMPTY;
         refusals = 0;
         rotten = false;
         remembers();
-        trouble.mend(); // That belonged to the other disk.
+        trouble.mend(); // The pending failure belonged to the old disk.
         failing = false;
         reverted = false;
         copyOf = number;

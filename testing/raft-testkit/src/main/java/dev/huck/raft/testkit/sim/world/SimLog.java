@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * A machine's log on disk, independent of the process that has it open. Holds the entries, and how to undo each
- * unsynced change. A power failure undoes some of the latest changes, so a prefix of the changes survives.
+ * A simulated host's log on disk, independent of the process that has it open. It holds the entries, and an undo action
+ * for each unsynced change. A power failure undoes some of the latest changes, so a prefix of the changes survives.
  */
 public final class SimLog {
-    /** Receives the changes that invariants depend on. */
+    /** Is notified of the log changes that the invariant checks depend on. */
     public interface Observer {
         /** Ignores all changes. */
         Observer NONE = new Observer() {
@@ -25,16 +25,16 @@ public final class SimLog {
             public void dropped(LogEntry entry) {}
         };
 
-        /** An entry was appended after another. */
+        /** Called when an entry is appended after the given position. */
         void appended(LogPosition previous, LogEntry entry);
 
-        /** An entry was removed from the end, or by a reset to a lower base. */
+        /** Called when an entry is removed from the end of the log, or by a reset to a lower base. */
         void dropped(LogEntry entry);
     }
 
     private final List<LogEntry> entries = new ArrayList<>();
     private final Deque<Runnable> unsynced = new ArrayDeque<>();
-    /** Entries whose records don't match their checksums. */
+    /** The indexes of entries whose records don't match their checksums. */
     private final TreeSet<Long> rotten = new TreeSet<>();
 
     private Observer observer = Observer.NONE;
@@ -42,19 +42,26 @@ public final class SimLog {
     private long syncedLast;
     private long acknowledged;
     private long bytes;
-    /** Whether a sync has failed. Later ones report success but have no effect until the lost data is written again. */
+    /**
+     * Whether a sync has failed. Later syncs report success but have no effect until the lost data is written again.
+     */
     private boolean doomed;
-    /** Whether synced entries are missing, and opening the log shows it. */
+    /** Whether synced entries are missing from the end, which is detected when the log is opened. */
     private boolean cutOff;
     /** Whether a read has found the damage. */
     private boolean found;
 
-    /** Where a write or a sync failed. Later entries may disappear when another process opens the log. */
+    /**
+     * The last index that was safe when a write or a sync failed. Later entries may disappear when another process
+     * opens the log.
+     */
     private long trusted = Long.MAX_VALUE;
 
-    /** The last entry at the last sync. A reset moves {@link #syncedLast} without one. */
+    /** The last index at the time of the last sync. A reset moves {@link #syncedLast} without a sync. */
     private long lastAtSync;
-    /** What the node file trusts from a failure until the next sync, even if no later entry is left. */
+    /**
+     * The trusted index that the node file records from a failure until the next sync, even if no later entry is left.
+     */
     private long recorded = Long.MAX_VALUE;
 
     private boolean opened;
@@ -65,12 +72,12 @@ public final class SimLog {
         copy.entries.addAll(entries);
         copy.base = base;
         copy.bytes = bytes;
-        copy.trusted = trusted; // The copied node file says the same.
+        copy.trusted = trusted; // The copied node file records the same trusted index.
         copy.sync();
         return copy;
     }
 
-    /** Damages the record of a durable entry. Returns false if there is none. */
+    /** Damages the record of a random durable entry. Returns false if there is none. */
     public boolean rot(SimRandom random) {
         long durable = durableLast() - base.index();
         if (durable <= 0) {
@@ -85,7 +92,7 @@ public final class SimLog {
         rotten.add(index);
     }
 
-    /** Removes durable entries from the end. Returns false if there are none. */
+    /** Marks the end of the log as cut off. Returns false if the log has no durable entries. */
     public boolean cutOff() {
         cutOff |= durableLast() > base.index();
         return cutOff;
@@ -101,7 +108,7 @@ public final class SimLog {
         return rotten.contains(index);
     }
 
-    /** Whether an entry that should exist can't be read, known or not. */
+    /** Whether an entry that should exist is unreadable, whether or not the node has noticed. */
     boolean isDamaged() {
         Long first = rotten.higher(base.index());
         return cutOff || (first != null && first <= last().index());
@@ -141,7 +148,7 @@ public final class SimLog {
         return entries.get((int) (index - base.index() - 1));
     }
 
-    /** Whether this entry is here or covered by the base. */
+    /** Whether this entry is in the log or covered by its base. */
     boolean holds(long index, long term) {
         if (index <= base.index()) {
             return index < base.index() || base.term() == term;
@@ -165,12 +172,12 @@ public final class SimLog {
                 && Entries.type(get(index).payload()) == Entries.CONFIGURATION;
     }
 
-    /** Notes that the node has acknowledged the entries up to an index. */
+    /** Records that the node has acknowledged the entries up to an index. */
     public void acknowledge(long index) {
         acknowledged = Math.max(acknowledged, index);
     }
 
-    /** The last acknowledged entry that is here. */
+    /** Returns the positions of the acknowledged entries that are in the log. */
     List<LogPosition> acknowledged() {
         return entries.stream()
                 .map(SimLog::position)
@@ -193,7 +200,7 @@ public final class SimLog {
 
     void append(LogEntry entry) {
         if (opened) {
-            trusted = Long.MAX_VALUE; // Everything that could be lost has been lost by now.
+            trusted = Long.MAX_VALUE; // The log was reopened, so all untrusted entries have been dropped by now.
         }
         observer.appended(last(), entry);
         entries.add(entry);
@@ -206,7 +213,7 @@ public final class SimLog {
     }
 
     void truncateSuffix(long from) {
-        boolean isKept = isFoundDamaged(); // The undamaged entries, and what the log says about the others.
+        boolean isKept = isFoundDamaged(); // Entries truncated to repair damage are not reported as dropped, because the node keeps the intact ones elsewhere.
         int keep = (int) (from - base.index() - 1);
         List<LogEntry> tail = entries.subList(keep, entries.size());
         List<LogEntry> gone = List.copyOf(tail);
@@ -273,7 +280,9 @@ public final class SimLog {
         });
     }
 
-    /** A power failure has brought entries back, and the node file still says the same about them. */
+    /**
+     * Called when a power failure has undone a truncation: the node file still marks the restored entries as untrusted.
+     */
     private void distrustAgain(long before) {
         trusted = Math.min(trusted, Math.min(before, recorded));
     }
@@ -307,17 +316,17 @@ public final class SimLog {
         redo();
     }
 
-    /** Whether a sync has failed and its data is not lost yet. */
+    /** Whether a sync has failed and its data is still visible. */
     public boolean isDoomed() {
         return doomed;
     }
 
-    /** Whether a write or a sync has failed and the affected entries are still here. */
+    /** Whether a write or a sync has failed and the affected entries are still in the log. */
     boolean mayLose() {
         return trusted < Long.MAX_VALUE;
     }
 
-    /** The lost entries are gone now. */
+    /** Clears the failure state once the affected entries have been removed from the reopened log. */
     private void redo() {
         if (opened && last().index() <= syncedLast) {
             doomed = false;

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** A {@link SimLog} that one process has opened. It dies with the process, possibly in the middle of an append. */
+/**
+ * The log store through which one process uses a {@link SimLog}. It stops working when the process dies, possibly in
+ * the middle of an append.
+ */
 public final class SimLogStore implements LogStore {
     private final SimLog log;
     private final IoGate gate;
@@ -23,8 +26,8 @@ public final class SimLogStore implements LogStore {
     /**
      * Opens the log.
      *
-     * @param forgets called with the last acknowledged index when acknowledged entries were dropped after a failed
-     *     write
+     * @param forgets is called after each truncation or reset with the entries that had been acknowledged, if the log
+     *     had failed or was damaged
      */
     public SimLogStore(SimLog log, IoGate gate, IoCost cost, Consumer<List<LogPosition>> forgets) {
         this.forgets = forgets;
@@ -143,7 +146,9 @@ public final class SimLogStore implements LogStore {
     @Override
     public void close() {}
 
-    /** All operations except appends are atomic, so dying during one is the same as dying before it. */
+    /**
+     * All operations except appends are atomic, so a crash during such an operation is the same as a crash before it.
+     */
     private void begin(boolean force) throws IOException {
         cost.spend(force);
         if (force) {

@@ -11,7 +11,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a node from start to death. Its planned events die with it. */
+/**
+ * A simulated operating system process: one run of a node, from its start to its death. Its scheduled events are
+ * dropped when it dies.
+ */
 public final class SimProcess {
     private static final String TOO_OLD = "start it with the build that the others run";
 
@@ -37,13 +40,9 @@ public final class SimProcess {
     private BooleanSupplier outdated = () -> false;
 
     /**
-     * Creates a process.
-     *
-     * @param world the world it runs in
-     * @param host its machine
-     * @param number unique in the world
-     * @param died called when it dies during an I/O operation, after it is marked as dead
-     * @param gaveUp called when its node has ended because no cluster accepted it
+     * @param number a number that is unique in the simulation
+     * @param died called when the process dies during an I/O operation, after it is marked as dead
+     * @param gaveUp called when the node has stopped because no cluster accepted it
      */
     public SimProcess(
             SimWorld world, SimHost host, int number, Consumer<SimProcess> died, Consumer<SimProcess> gaveUp) {
@@ -83,7 +82,7 @@ public final class SimProcess {
         }
     }
 
-    /** Whether data that was due to leave at this time was really sent. */
+    /** Whether the process was still alive at this time, so that data due to leave then was really sent. */
     public boolean livedAt(long time) {
         return time <= diedAt;
     }
@@ -113,14 +112,14 @@ public final class SimProcess {
         late.forEach(world::resume);
     }
 
-    /** Notes that its machine was taken away. Returns false if that was noted before. */
+    /** Records that the process's death has been handled. Returns false if that was recorded before. */
     public boolean bury() {
         boolean first = !buried;
         buried = true;
         return first;
     }
 
-    /** Whether it died during an operation and its disk has not been handled yet. */
+    /** Whether the process died during an I/O operation and its death has not been handled yet. */
     public boolean isDying() {
         return !alive && !buried;
     }
@@ -158,7 +157,7 @@ public final class SimProcess {
             return;
         }
         if (node == null) {
-            return; // Notes that the node could not be opened. It reports the reason after it has closed everything.
+            return; // The node could not be opened. It reports the reason after it has closed all its resources.
         }
         if (isTroubled() || host.hasMetDamage()) {
             breakDown();
@@ -166,7 +165,7 @@ public final class SimProcess {
         }
         CoreView core = core();
         if (core == null || core.configuration().member(core.storeId()) != null) {
-            // In a separate event, because the node reports the reason only after its end.
+            // This runs in a separate event, because the node reports the reason only after it has stopped.
             world.plan(world.now(), SimEvent.Kind.CONTROL, host.number(), 0, null, this::stoppedByItself);
         } else {
             world.trace(host.number(), "gives up: it is no member");
@@ -177,7 +176,7 @@ public final class SimProcess {
 
     private void stoppedByItself() {
         if (!alive) {
-            return; // Whether the node could not be opened and that was handled.
+            return; // The node could not be opened, and that failure was already handled.
         }
         String reason = reason();
         if (host.isReverted() && reason.contains("this directory is an old copy")) {
@@ -207,7 +206,7 @@ public final class SimProcess {
         }
     }
 
-    /** Notes that a disk operation has failed, so the node may stop by itself. */
+    /** Records that a disk operation has failed, so the node is allowed to stop by itself. */
     public void troubled() {
         troubled = true;
     }
@@ -217,14 +216,14 @@ public final class SimProcess {
     }
 
     /**
-     * Called when its node can't start because its build is older than the cluster's. Returns false if that must not
-     * happen.
+     * Sets the handler for a node that can't start because its build is older than the cluster's. The handler returns
+     * false if that refusal is a violation.
      */
     public void onOutdated(BooleanSupplier allowed) {
         this.outdated = allowed;
     }
 
-    /** Sets what happens after the node has stopped by itself because its disk failed. */
+    /** Sets the action to run after the node has stopped by itself because its disk failed. */
     public void onBroken(Runnable action) {
         this.broken = action;
     }
@@ -237,7 +236,7 @@ public final class SimProcess {
         }
     }
 
-    /** Notes that the node was asked to stop. */
+    /** Records that the node was asked to stop. */
     public void stopping() {
         stopping = true;
     }
@@ -266,7 +265,7 @@ public final class SimProcess {
         return fresh;
     }
 
-    /** The newest state machine of the node. */
+    /** Returns the node's current state machine. */
     @Nullable
     public Machine machine() {
         return machine;
@@ -276,18 +275,21 @@ public final class SimProcess {
         return connections;
     }
 
-    /** Runs some of the node's code. An exception is a violated invariant, unless the process died. */
+    /**
+     * Runs some of the node's code. An exception counts as a violation, unless it is the simulated crash of the
+     * process.
+     */
     public void run(String where, Runnable code) {
         try {
             code.run();
         } catch (SimulatedCrash e) {
-            // The process is dead, so nothing of it will run.
+            // The process is dead, so none of its code runs again.
         } catch (Throwable e) {
             failed(where, e);
         }
     }
 
-    /** Reports an exception of a node's task. */
+    /** Handles an exception thrown by a node's task. */
     void failed(String stage, Throwable cause) {
         if (stage.equals("open") && cause instanceof HuckException && (isTroubled() || host.isRotten())) {
             world.trace(host.number(), "can't start: " + cause.getMessage());

@@ -3,27 +3,22 @@ package dev.huck.raft.testkit.sim.world;
 import java.util.random.RandomGenerator;
 
 /**
- * Random numbers that are the same on every JDK. Uses SplitMix64 and derives everything itself, because the JDK's own
- * derivations may change between versions.
+ * Generates random numbers that are the same on every JDK. Uses SplitMix64 and implements all derived methods itself,
+ * because the JDK's implementations may change between versions.
  */
 public final class SimRandom implements RandomGenerator {
     private long state;
 
-    /**
-     * Creates a generator.
-     *
-     * @param seed any number
-     */
     public SimRandom(long seed) {
         this.state = mix(seed + 0x9E3779B97F4A7C15L);
     }
 
     /**
-     * Creates a generator for one purpose, so that its use doesn't affect the numbers for other purposes.
+     * Creates a separate generator for one purpose, so that drawing from it doesn't affect the numbers for other
+     * purposes.
      *
-     * @param seed the world's seed
+     * @param seed the seed of the run
      * @param concern the purpose's name
-     * @return the generator
      */
     public static SimRandom of(long seed, String concern) {
         long name = 0;
@@ -33,12 +28,7 @@ public final class SimRandom implements RandomGenerator {
         return new SimRandom(seed ^ name);
     }
 
-    /**
-     * Mixes the bits of a value.
-     *
-     * @param value any number
-     * @return always the same for the same value
-     */
+    /** Mixes the bits of a value with SplitMix64's finalizer. */
     public static long mix(long value) {
         long mixed = (value ^ (value >>> 30)) * 0xBF58476D1CE4E5B9L;
         mixed = (mixed ^ (mixed >>> 27)) * 0x94D049BB133111EBL;
@@ -101,14 +91,13 @@ public final class SimRandom implements RandomGenerator {
      * Returns true with a given probability.
      *
      * @param probability from 0 to 1
-     * @return true or false
      */
     public boolean chance(double probability) {
         return probability > 0 && nextDouble() < probability;
     }
 
     /**
-     * Returns a waiting time: usually near the mean, sometimes much longer.
+     * Returns an exponentially distributed waiting time.
      *
      * @param mean the mean in nanoseconds
      * @return from 0 to about thirty times the mean

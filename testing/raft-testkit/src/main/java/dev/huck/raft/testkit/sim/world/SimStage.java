@@ -9,8 +9,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A thread of a simulated process. Runs tasks in the order they were submitted, each as an event of its own with a
- * short delay, and one at a time. Stops when the process dies.
+ * A thread of a simulated process. It runs tasks one at a time in the order in which they were submitted, each as a
+ * separate event after a short delay. It stops when the process dies.
  */
 public final class SimStage implements Stage {
     private static final long MICRO = 1_000L;
@@ -22,7 +22,10 @@ public final class SimStage implements Stage {
     private final SimRandom random;
     private final DoubleSupplier lateTimers;
     private final ToLongFunction<String> stalls;
-    /** By time of submission. A long task may submit later than a task that starts after it. */
+    /**
+     * The queued tasks, ordered by time of submission. A long task may submit at a later virtual time than a task that
+     * starts after it.
+     */
     private final List<Waiting> inbox = new ArrayList<>();
 
     private final Runnable nextTurn = this::turn;
@@ -76,7 +79,7 @@ public final class SimStage implements Stage {
         return () -> event.cancelled = true;
     }
 
-    /** Tasks that were already submitted still run. */
+    /** Rejects new tasks; tasks that were already submitted still run. */
     @Override
     public void close() {
         closed = true;
@@ -92,8 +95,8 @@ public final class SimStage implements Stage {
 
     private void turn() {
         turn = null;
-        // The pause is before the task, not in it. Otherwise others would see at once what the task submits after
-        // seconds.
+        // The stall comes before the task, not within it. Otherwise other threads would immediately see work that the
+        // task submits only seconds later.
         long stall = stalled ? 0 : stalls.applyAsLong(name);
         stalled = stall > 0;
         if (stalled) {
@@ -109,7 +112,7 @@ public final class SimStage implements Stage {
         }
     }
 
-    /** Usually a few microseconds, sometimes more when the scheduler is late. */
+    /** Returns the thread's wake-up latency: usually a few microseconds, sometimes more when the scheduler is late. */
     private long wakeUp() {
         return random.chance(0.01) ? random.nextLong(2_000 * MICRO) : MICRO + random.nextLong(20 * MICRO);
     }

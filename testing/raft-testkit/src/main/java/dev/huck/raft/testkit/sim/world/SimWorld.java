@@ -5,11 +5,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Virtual time and the queue of all future events. Single-threaded. The same seed gives the same events in the same
- * order on every JDK and machine.
+ * The simulator's virtual time and its queue of all future events. Single-threaded. The same seed gives the same events
+ * in the same order on every JDK and computer.
  */
 public final class SimWorld {
-    /** Called after each event. */
+    /** Is called after each event of the simulation. */
     public interface Observer {
         void after(SimEvent event);
     }
@@ -28,7 +28,7 @@ public final class SimWorld {
     /**
      * Creates an empty world at time 0.
      *
-     * @param seed determines everything that happens
+     * @param seed the seed of all random choices in the run
      * @param trace receives a line for each event; null for no trace
      */
     public SimWorld(long seed, @Nullable Consumer<String> trace) {
@@ -52,7 +52,7 @@ public final class SimWorld {
     }
 
     /**
-     * Returns the current time.
+     * Returns the current virtual time.
      *
      * @return nanoseconds since the start, including the time the running event has spent
      */
@@ -61,7 +61,7 @@ public final class SimWorld {
     }
 
     /**
-     * Returns when the running event began. All events planned for earlier times have happened.
+     * Returns when the running event began. All events scheduled for earlier times have happened.
      *
      * @return nanoseconds since the start
      */
@@ -70,24 +70,20 @@ public final class SimWorld {
     }
 
     /**
-     * Spends time in the running event, like a blocking call. What it does afterwards happens later.
-     *
-     * @param nanos the duration
+     * Advances virtual time within the running event, as a blocking call would. The rest of the event takes effect that
+     * much later.
      */
     public void spend(long nanos) {
         spent += nanos;
     }
 
     /**
-     * Plans an event.
+     * Schedules an event.
      *
-     * @param at the time; not before the running event's
-     * @param kind its kind
+     * @param at the virtual time; an earlier time than that of the running event is treated as now
      * @param host the node's number, or -1
-     * @param detail identifies its content, for the trace hash
+     * @param detail identifies the event's content, for the trace hash
      * @param process the event is skipped if this process is dead by then; null for none
-     * @param action the event's action
-     * @return the event
      */
     public SimEvent plan(long at, Kind kind, int host, long detail, @Nullable SimProcess process, Runnable action) {
         SimEvent event = new SimEvent(Math.max(at, now), sequence++, kind, host, detail, process, action);
@@ -96,18 +92,16 @@ public final class SimWorld {
     }
 
     /**
-     * Plans an event outside nodes.
+     * Schedules an event that belongs to no node.
      *
      * @param delay the time from now
-     * @param kind its kind
-     * @param detail identifies its content, for the trace hash
-     * @param action the event's action
+     * @param detail identifies the event's content, for the trace hash
      */
     public void planIn(long delay, Kind kind, long detail, Runnable action) {
         plan(now() + delay, kind, -1, detail, null, action);
     }
 
-    /** Plans a delayed event for now, after all events that were delayed before it. */
+    /** Reschedules an event of a paused process for now, after all events that were deferred before it. */
     void resume(SimEvent event) {
         event.at = now;
         event.sequence = sequence++;
@@ -117,7 +111,7 @@ public final class SimWorld {
     /**
      * Runs the next event.
      *
-     * @return false if there is none or an invariant is violated
+     * @return false if no event is left or an invariant is violated
      */
     public boolean step() {
         while (violation == null) {
@@ -156,7 +150,7 @@ public final class SimWorld {
         if (observer != null) {
             observer.after(event);
         }
-        // The time spent only delays what this event planned. Other stages ran meanwhile.
+        // The time spent only delays the events that this event has scheduled. Other threads run meanwhile.
         spent = 0;
     }
 
@@ -165,10 +159,10 @@ public final class SimWorld {
     }
 
     /**
-     * Reports a violated invariant. The first one ends the run.
+     * Reports a violated invariant. The first violation ends the run.
      *
-     * @param invariant its name
-     * @param message what was observed
+     * @param invariant the invariant's name
+     * @param message a description of the observed violation
      */
     public void violated(String invariant, String message) {
         if (violation == null) {
@@ -177,22 +171,22 @@ public final class SimWorld {
         }
     }
 
-    /** @return the violation; null if there is none */
+    /** Returns the first violation; null if there is none. */
     public @Nullable String violation() {
         return violation;
     }
 
-    /** @return the number of events so far */
+    /** Returns the number of events so far. */
     public long events() {
         return events;
     }
 
-    /** @return a hash of the time, node, kind and content of all events so far */
+    /** Returns a hash of the time, node, kind and content of all events so far. */
     public long hash() {
         return hash;
     }
 
-    /** @return whether there is a trace; check before building a line */
+    /** Returns whether the run is traced. Check this before building a trace line, to save the cost. */
     public boolean isTraced() {
         return trace != null;
     }
@@ -201,7 +195,6 @@ public final class SimWorld {
      * Writes a line to the trace.
      *
      * @param host the node's number, or -1
-     * @param line the text
      */
     public void trace(int host, String line) {
         if (trace != null) {

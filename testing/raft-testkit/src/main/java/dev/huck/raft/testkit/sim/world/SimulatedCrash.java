@@ -1,8 +1,8 @@
 package dev.huck.raft.testkit.sim.world;
 
 /**
- * Thrown by an I/O operation during which the process died. The process is marked as dead first, so whatever the node
- * does while it unwinds has no effect.
+ * Thrown by an I/O operation during which the simulated process died. The process is marked as dead first, so the
+ * node's exception handlers have no effect.
  */
 @SuppressWarnings("serial")
 final class SimulatedCrash extends Error {

@@ -1,2 +1,2 @@
-/** The simulated world: virtual time, randomness, machines with their disks, processes and connections. */
+/** The simulated environment: virtual time, randomness, hosts with their disks, processes and client connections. */
 package dev.huck.raft.testkit.sim.world;

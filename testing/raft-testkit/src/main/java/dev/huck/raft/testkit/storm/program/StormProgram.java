@@ -4,50 +4,56 @@ import dev.huck.raft.api.Command;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client in a {@link dev.huck.raft.testkit.storm.Storm} that decides by what it was told: it holds a lock and renews it, say.
- * It has one or more connections, each for one command at a time, which may also wait. They break off, and lead to another
- * node the next time.
+ * A client in a {@link dev.huck.raft.testkit.storm.Storm} that chooses its commands from earlier replies, for example
+ * to hold and renew a lock. A program has one or more connections. Each connection carries one command at a time, which
+ * may be a blocking command. A connection may break, and is then reopened, possibly to another node.
  *
- * <p>Throw an {@link AssertionError} from any method if something is wrong; it becomes the storm's failure.
+ * <p>Throw an {@link AssertionError} from any method to report a wrong reply; the error becomes the storm's failure.
  */
 public interface StormProgram {
 
-    /** @return how many connections it has; always the same */
+    /**
+     * @return the number of the program's connections, which must not change
+     */
     default int connections() {
         return 1;
     }
 
     /**
-     * Decides what to send on a connection that is free.
+     * Chooses the next command for an idle connection.
      *
-     * @param connection from 0
-     * @param nanos what the program's own clock shows. It is never set, and runs as fast as time
-     * @return a command; null for nothing now: it is asked again within 100 ms
+     * @param connection the connection's number, from 0
+     * @param nanos the program's monotonic clock, which never jumps and runs at the speed of simulated time
+     * @return the command; null to send nothing now, in which case this method is called again within 100 ms
      */
     @Nullable
     Command next(int connection, long nanos);
 
     /**
-     * A command has been answered.
+     * Called when a command has been answered.
      *
      * @param connection as in {@link #next}
-     * @param command that command
-     * @param answer the reply as text, also of errors; null for a null. Arrays and maps are not shown
+     * @param command the answered command
+     * @param answer the reply or the error as text; null for a nil reply. The elements of arrays and maps are not
+     *     included
      * @param nanos as in {@link #next}
      */
     void answered(int connection, Command command, @Nullable String answer, long nanos);
 
     /**
-     * A command was refused, or the connection broke off before its answer came. It may have taken effect, or may still do so.
+     * Called when a command was refused, or the connection broke before the reply arrived. The command may have taken
+     * effect, or may still do so.
      *
      * @param connection as in {@link #next}
-     * @param command that command
+     * @param command the unanswered command
      */
     void unanswered(int connection, Command command);
 
-    /** No more faults happen from now on. The program should bring its work to an end, which must not last longer than ten seconds. */
+    /** Called when the faults have ended. The program should then complete its work within ten seconds. */
     void finish();
 
-    /** @return whether it has done so */
+    /**
+     * @return whether the program has completed its work
+     */
     boolean isFinished();
 }

@@ -1,2 +1,2 @@
-/** What a client does in a storm if it has to decide by the answers. */
+/** Client programs for a storm (a simulation test), which choose their commands from earlier replies. */
 package dev.huck.raft.testkit.storm.program;

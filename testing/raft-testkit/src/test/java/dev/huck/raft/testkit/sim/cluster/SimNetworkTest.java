@@ -77,7 +77,7 @@ class SimNetworkTest {
         SimTransport from = new SimTransport(dying, network);
         SimStage stage = new SimStage(world, dying, "log", 0, world.random("stage"), () -> 0, name -> 0);
         stage.execute(() -> {
-            // A slow operation: what follows it leaves a second later, and by then the process is dead.
+            // After this slow operation the frame leaves a second later, and by then the process is dead.
             world.spend(1_000_000_000L);
             from.send("h1:1", Lane.CONTROL, new byte[] {1});
         });

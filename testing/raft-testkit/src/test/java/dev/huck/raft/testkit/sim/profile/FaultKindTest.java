@@ -8,7 +8,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the kinds of faults are worth: one that never happens finds nothing. */
+/** Checks that the simulator really injects every kind of fault, because a fault that never happens finds no bugs. */
 @Tag("ci")
 class FaultKindTest {
     private static final int SEEDS = 250;

@@ -16,7 +16,7 @@ class EventQueueTest {
     void eventsComeByTimeAndThenByCreationHoweverTheyAreMixed() {
         SimRandom random = new SimRandom(1);
         for (int i = 0; i < 20_000; i++) {
-            // Grows to thousands of events and shrinks again.
+            // The queue grows to thousands of events and shrinks again.
             if (random.chance(i < 10_000 ? 0.7 : 0.3)) {
                 SimEvent event = new SimEvent(random.nextLong(500), i, SimEvent.Kind.CONTROL, -1, 0, null, () -> {});
                 queue.add(event);

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** Where a process may die. */
+/** Tests the points at which a simulated process can be made to crash. */
 class IoGateTest {
     private long event = 1;
     private int deaths;

@@ -53,7 +53,10 @@ class SimStageTest {
         assertEquals(List.of("true"), done);
     }
 
-    /** A mailbox is woken once for all that comes until it is emptied: what is handed over too early would keep it asleep. */
+    /**
+     * A mailbox wakes its thread only once until it is drained, so a task that submitted work too early would suppress
+     * later wake-ups.
+     */
     @Test
     void aStageThatStandsStillHandsNothingOverBeforeItGoesOn() {
         long[] stall = {50 * MILLI};
