@@ -1,4 +1,4 @@
 <configuration>
-  <!-- Simulated nodes have reason to complain, hundreds of times a second. -->
+  <!-- Simulated nodes would log hundreds of warnings a second about the injected faults. -->
   <root level="OFF"/>
 </configuration>

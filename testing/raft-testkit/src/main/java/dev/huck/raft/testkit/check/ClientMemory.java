@@ -61,11 +61,11 @@ public final class ClientMemory {
             violated("a node holds " + node.messagesHeldBack() + " messages back, " + HELD_BACK + " at most");
         }
         if (node.earlyBytes() < 0 || node.earlyBytes() > EARLY) {
-            violated("a node holds " + node.earlyBytes() + " bytes of members whose incarnation is not on disk, "
+            violated("a node holds " + node.earlyBytes() + " bytes of messages from members whose incarnation is not on disk, "
                     + EARLY + " at most");
         }
         NodeView.Arrived arrived = node.arrived();
-        arrived("entries and pieces of snapshots", arrived.repeated(), 2 * limits.windowMemory());
+        arrived("entries and snapshot chunks", arrived.repeated(), 2 * limits.windowMemory());
         arrived("forwarded commands and their replies", arrived.forwarded(), budget);
         arrived("other messages", arrived.control(), CONTROL);
         int open = node.sessions();
@@ -82,7 +82,7 @@ public final class ClientMemory {
 
     private void arrived(String what, long bytes, long most) {
         if (bytes < 0 || bytes > most) {
-            violated("a node has " + bytes + " bytes of " + what + " to take, " + most + " at most");
+            violated("a node has " + bytes + " bytes of " + what + " queued, " + most + " at most");
         }
     }
 
@@ -125,14 +125,14 @@ public final class ClientMemory {
     /** Checks that a node counts no command bytes once all its clients are answered. */
     public void isIdle(NodeView node) {
         if (node.commandBytes() != 0) {
-            violated("all is answered, and a node still counts " + node.commandBytes() + " bytes of commands");
+            violated("all commands are answered, but a node still counts " + node.commandBytes() + " bytes of commands");
         }
     }
 
     /** Checks that no command is still blocked after all clients have left. */
     public void nobodyWaits(NodeView node) {
         if (node.waiting() != 0) {
-            violated("all clients have their answers or are gone, and " + node.waiting() + " commands still wait");
+            violated("all clients have their answers or are gone, and " + node.waiting() + " commands are still blocked");
         }
     }
 

@@ -65,7 +65,7 @@ public final class ConfigurationSafety {
             if (one.index > inForce.index() || !one.configuration.members().equals(inForce.members())) {
                 report.violated(
                         "configuration safety",
-                        "the log of store " + core.storeId() + " holds " + one.configuration + ", and in force is "
+                        "the log of store " + core.storeId() + " holds " + one.configuration + ", but the active configuration is "
                                 + inForce);
             }
         }
@@ -79,7 +79,7 @@ public final class ConfigurationSafety {
         if (gone) {
             report.violated(
                     "configuration safety",
-                    "on store " + core.storeId() + " is in force " + core.configuration()
+                    "on store " + core.storeId() + " the active configuration is " + core.configuration()
                             + ", which its log does not hold any more: it ends at " + core.last());
         }
     }

@@ -25,13 +25,13 @@ public final class KnownOutcomes {
             }
             long position = applied.positionOf(operation.id);
             if (operation.outcome == Outcome.DONE && position != operation.position) {
-                report.violated("acknowledged is never lost", operation + " is in the log at position " + position);
+                report.violated("acknowledged writes are never lost", operation + " is in the log at position " + position);
             }
             if (operation.outcome == Outcome.FAILED && position == 0) {
-                report.violated("acknowledged is never lost", operation + " is not in the log");
+                report.violated("acknowledged writes are never lost", operation + " is not in the log");
             }
             if (operation.outcome == Outcome.REFUSED && position != 0) {
-                report.violated("refused never happens", operation + " is in the log at position " + position);
+                report.violated("refused writes are never applied", operation + " is in the log at position " + position);
             }
         }
     }

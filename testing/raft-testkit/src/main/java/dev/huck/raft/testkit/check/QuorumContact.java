@@ -96,7 +96,7 @@ public final class QuorumContact {
         }
         if (now > enoughUntil && now - since > mostNanos && !hearsQuorum(core.storeId(), now)) {
             report.violated(
-                    "a leader without its quorum gives way",
+                    "a leader without a quorum steps down",
                     "store " + core.storeId() + " leads term " + term + " and has heard no quorum for "
                             + mostNanos / 1_000_000 + " ms");
         }

@@ -55,7 +55,7 @@ public final class RealTimeOrder {
             report.violated(
                     operation.consistency == Consistency.LOW ? "staleness" : "linearizability",
                     operation + " began when " + (operation.floor >> 16) + "." + (operation.floor & 0xffff)
-                            + " had to be seen");
+                            + " was the minimum position");
         }
         if (operation.position > shown) {
             shown = operation.position;

@@ -59,7 +59,7 @@ public final class ReplicaAgreement {
         report.violated(
                 "commands do not fail",
                 "'" + shown(command) + "' throws " + thrown + (trace.length == 0 ? "" : " at " + trace[0])
-                        + "; what is wrong with a command is said by a CommandException");
+                        + "; report an invalid command with a CommandException");
     }
 
     /**

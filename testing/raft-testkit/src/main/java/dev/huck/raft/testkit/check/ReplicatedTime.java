@@ -12,7 +12,7 @@ import dev.huck.raft.core.check.Report;
  * one instance per process.
  */
 public final class ReplicatedTime {
-    private static final String PACE = "replicated time gets on";
+    private static final String PACE = "replicated time advances";
 
     private final Report report;
     private LogPosition last = LogPosition.START;
@@ -48,8 +48,8 @@ public final class ReplicatedTime {
             report.violated(
                     PACE,
                     "store " + core.storeId() + ", which leads term " + core.term() + ", stamps entry " + newest.index()
-                            + " " + (expected - given) / 1_000_000 + " ms earlier than the stamp before it and the "
-                            + passed / 1_000_000 + " ms that it has been there");
+                            + " " + (expected - given) / 1_000_000 + " ms earlier than the previous timestamp plus the "
+                            + passed / 1_000_000 + " ms that have passed since");
         }
         if (given > expected) {
             stamp = given;

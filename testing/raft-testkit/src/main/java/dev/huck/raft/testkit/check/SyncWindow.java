@@ -44,7 +44,7 @@ public final class SyncWindow {
         }
         if (!ends.isEmpty() && now - ends.getFirst()[0] > mostNanos) {
             report.violated(
-                    "a power cut takes little",
+                    "bounded sync interval",
                     where + " has not synced entry " + ends.getFirst()[1] + " for "
                             + (now - ends.getFirst()[0]) / 1_000_000 + " ms");
         }

@@ -77,7 +77,7 @@ public final class ListAppend {
         Set<String> known = new HashSet<>();
         for (String element : order) {
             if (!appends.containsKey(element)) {
-                return list + " holds " + element + ", which nobody appended, or which was refused";
+                return list + " holds " + element + ", which was never appended, or was refused";
             }
             if (!known.add(element)) {
                 return list + " holds " + element + " twice: " + order;
@@ -85,7 +85,7 @@ public final class ListAppend {
         }
         for (Step step : steps) {
             if (step.seen != null && !step.seen.equals(order.subList(0, step.seen.size()))) {
-                return "readers of " + list + " see orders that do not fit: " + step.seen + " and " + order;
+                return "readers of " + list + " see incompatible orders: " + step.seen + " and " + order;
             }
         }
         if (inRealTime) {
@@ -236,7 +236,7 @@ public final class ListAppend {
                 at = from[at];
             }
             StringBuilder text =
-                    new StringBuilder("no order fits: each must come before the next, and the last before the first:");
+                    new StringBuilder("dependency cycle: each operation must come before the next, and the last before the first:");
             int begin = at;
             List<Integer> walk = new ArrayList<>();
             do {

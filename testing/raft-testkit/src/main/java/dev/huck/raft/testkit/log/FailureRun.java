@@ -70,7 +70,7 @@ final class FailureRun {
         try {
             store = watched.open(directory, durability, disk);
         } catch (IOException e) {
-            assertTrue(disk.hasFailed(), () -> "it can't be opened, although no disk operation failed: " + e);
+            assertTrue(disk.hasFailed(), () -> "the store can't be opened, although no disk operation failed: " + e);
             return;
         }
         try (store) {

@@ -97,6 +97,7 @@ public abstract class LogStoreChangeContract extends LogStoreFixture {
         assertEntries(entries(1, 40, 1), again);
     }
 
+    /** A read never mixes entries from before and after a concurrent truncation. */
     @Test
     public void aReadHandsOverNothingOfAnotherHistoryThanItBeganWith() throws IOException {
         store().append(entries(1, 600, 1));
@@ -295,6 +296,7 @@ public abstract class LogStoreChangeContract extends LogStoreFixture {
         assertTrue(store().sizeInBytes() >= 0);
     }
 
+    /** The log can be changed between two calls of {@code shrink()}. */
     @Test
     public void aLogThatShrinksIsChangedBetweenThePieces() throws IOException {
         LogContents expected = new LogContents();

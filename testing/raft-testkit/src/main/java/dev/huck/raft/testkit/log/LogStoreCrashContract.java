@@ -37,6 +37,7 @@ public abstract class LogStoreCrashContract extends LogStoreChangeContract {
         }
     }
 
+    /** After a failed disk operation the store refuses all changes, and can be recovered by reopening. */
     @Test
     public void aStepThatFailsIsFinalAndWhatItLeftIsNotBelieved() throws IOException {
         if (!durable()) {

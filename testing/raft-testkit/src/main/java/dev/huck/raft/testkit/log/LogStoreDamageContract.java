@@ -26,6 +26,7 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     /** Lets a store's test class inherit the tests of damaged entries. */
     protected LogStoreDamageContract() {}
 
+    /** All intact entries stay readable when other entries are damaged. */
     @Test
     public void damagedEntriesCostNothingButThemselves() throws IOException {
         for (long[] victims : new long[][] {{200}, {1}, {400}, {199, 200, 201}, {1, 2, 150, 151, 300, 399, 400}}) {
@@ -48,6 +49,7 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
         }
     }
 
+    /** Entries can be appended to a log that has damaged entries. */
     @Test
     public void whatFollowsADamagedLogIsAppended() throws IOException {
         for (long[] victims : new long[][] {{200}, {399, 400}}) {

@@ -133,7 +133,7 @@ final class PlantedBug {
             int at = before.indexOf(edit.find);
             if (at < 0 || before.indexOf(edit.find, at + 1) >= 0) {
                 throw new IllegalStateException("the planted bug " + name + " does not fit " + edit.file
-                        + " any more: what it replaces is there " + (at < 0 ? "never" : "more than once"));
+                        + ": the lines to replace occur " + (at < 0 ? "never" : "more than once"));
             }
             changed.put(
                     edit.file, before.substring(0, at) + edit.replacement + before.substring(at + edit.find.length()));

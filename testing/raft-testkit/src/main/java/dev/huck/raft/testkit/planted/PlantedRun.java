@@ -80,7 +80,7 @@ public final class PlantedRun {
     public boolean run(String only, @Nullable Path report) throws IOException {
         Finding broken = look(load(Map.of()), 1);
         if (broken != null) {
-            out.println("seed 1 fails even without a planted bug:" + broken.violation);
+            out.println("seed 1 fails even without a planted bug: " + broken.violation);
             return false;
         }
         PlantedReport table = new PlantedReport();

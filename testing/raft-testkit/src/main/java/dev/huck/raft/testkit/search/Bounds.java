@@ -45,7 +45,7 @@ public record Bounds(
             throw new IllegalArgumentException("1 to 6 terms, up to 3 entries, 1 to 12 messages");
         }
         if (Math.max(Math.max(crashes, repeats), Math.max(changes, Math.max(transfers, reads))) > 3) {
-            throw new IllegalArgumentException("of each kind of event that is counted, at most 3");
+            throw new IllegalArgumentException("at most 3 each of crashes, repeats, changes, transfers and reads");
         }
     }
 }

@@ -70,7 +70,7 @@ final class Properties {
     private @Nullable String committed(World world, Local before, Local now, boolean restarted) {
         String name = "n" + (now.node + 1);
         if (now.commit < before.commit && !restarted) {
-            return "what is committed stays: " + name + " goes back from " + before.commit + " to " + now.commit;
+            return "the commit index never decreases: " + name + " goes back from " + before.commit + " to " + now.commit;
         }
         if (now.role == Role.LEADER && now.commit > before.commit && now.log.termAt(now.commit) != now.term) {
             return "a leader commits by an entry of its own term (figure 8): " + name + " leads term " + now.term

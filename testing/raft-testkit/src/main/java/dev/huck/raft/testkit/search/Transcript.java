@@ -56,19 +56,19 @@ final class Transcript {
                 : "";
         return switch (step.kind()) {
             case DELIVER -> "receives " + message;
-            case DELIVER_LATE -> "receives, long after it last heard anything, " + message;
-            case REPEAT -> "receives, not for the last time, " + message;
+            case DELIVER_LATE -> "receives, after an election timeout of silence, " + message;
+            case REPEAT -> "receives a duplicate of " + message;
             case LOSE -> "never gets " + message;
             case TIMEOUT -> "waits for longer than an election timeout";
             case BEAT -> "has to send heartbeats";
-            case WRITTEN -> "has written and synced what waited longest";
-            case STORED -> "has stored a piece of the snapshot";
+            case WRITTEN -> "completes its oldest pending write";
+            case STORED -> "stores a snapshot chunk";
             case RESTART -> "dies and starts again";
             case PROPOSE -> "is asked to write c" + step.argument();
             case READ -> "is asked to read";
             case REMOVE -> "is asked to remove n" + (step.argument() + 1);
             case ADD -> "is asked to add n" + (step.argument() + 1);
-            case TRANSFER -> "is asked to hand over";
+            case TRANSFER -> "is asked to transfer leadership";
         };
     }
 }

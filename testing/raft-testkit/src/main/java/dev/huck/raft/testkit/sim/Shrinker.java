@@ -40,7 +40,7 @@ public final class Shrinker {
         this.best = failing;
         this.answer = runner.apply(failing);
         if (answer.get(0).isEmpty()) {
-            throw new IllegalArgumentException("the run " + failing + " breaks nothing");
+            throw new IllegalArgumentException("the run " + failing + " violates no invariant");
         }
     }
 

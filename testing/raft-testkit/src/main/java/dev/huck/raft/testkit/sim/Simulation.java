@@ -135,7 +135,7 @@ public final class Simulation {
         }
         form();
         if (reaches(this::isFormed, FORMATION)) {
-            world.trace(-1, "the cluster has formed");
+            world.trace(-1, "the cluster has bootstrapped");
             chaos();
         } // If the cluster has not bootstrapped by now, load and faults have kept new nodes from catching up; it must bootstrap after healing.
         if (world.violation() == null) {
@@ -203,12 +203,12 @@ public final class Simulation {
     private void missAMinority() {
         tidies = false;
         Absence absence = new Absence(world, cluster);
-        if (!runUntil(() -> absence.isAtRest(ELECTION), TEN_ELECTIONS, "leadership does not come to rest")
+        if (!runUntil(() -> absence.isAtRest(ELECTION), TEN_ELECTIONS, "leadership does not stabilise")
                 || !absence.begin(AWAY)) {
             return;
         }
         if (reaches(() -> absence.loss() != null, AWAY + BACK)) {
-            world.violated("a returning minority unseats nobody", String.valueOf(absence.loss()));
+            world.violated("a returning minority causes no election", String.valueOf(absence.loss()));
         }
     }
 
@@ -218,7 +218,7 @@ public final class Simulation {
         if (isCore) {
             profile.happened(FaultKind.CORE);
         }
-        world.trace(-1, isCore ? "a quorum is healed, and nothing else" : "everything is healed");
+        world.trace(-1, isCore ? "only a bare quorum is healed" : "everything is healed");
         cluster.heal();
         application.finish();
         everySecond(isCore ? operator::tryDisksOfTheGone : operator::tidy);
@@ -241,7 +241,7 @@ public final class Simulation {
                 || runUntil(
                         this::isSettled,
                         operator.emptiedWrongAt() + within - world.now(),
-                        "the healed cluster does not settle");
+                        "the healed cluster does not converge");
     }
 
     private boolean isSettled() {

@@ -216,6 +216,7 @@ public abstract class TransportContract {
         }
     }
 
+    /** A peer that does not read neither blocks the sender nor makes it buffer without limit. */
     @Test
     public void whoTakesNothingHoldsNobodyUpAndTakesLittleMemory() throws IOException {
         try (Station from = open().start();
@@ -238,6 +239,7 @@ public abstract class TransportContract {
         }
     }
 
+    /** A control frame overtakes queued snapshot frames. */
     @Test
     public void whatIsUrgentOvertakesASnapshot() throws IOException {
         try (Station from = open().start();
@@ -276,6 +278,7 @@ public abstract class TransportContract {
         }
     }
 
+    /** Sending to an unresolvable or malformed address throws no exception. */
     @Test
     public void anAddressThatLeadsNowhereIsNoErrorOfTheSenders() throws IOException {
         try (Station from = open().start();
@@ -286,6 +289,7 @@ public abstract class TransportContract {
         }
     }
 
+    /** Frames from peers are still delivered after {@code stopClients()}. */
     @Test
     public void peersAreHeardWhenClientsAreNotAnyMore() throws IOException {
         try (Station from = open().start();
@@ -306,6 +310,7 @@ public abstract class TransportContract {
         open(address).close();
     }
 
+    /** The commands that the transport provides have distinct names. */
     @Test
     public void itsOwnCommandsHaveNamesOfTheirOwn() throws IOException {
         try (Station station = open()) {
@@ -402,6 +407,7 @@ public abstract class TransportContract {
         });
     }
 
+    /** No client command is read after {@code stopClients()}. */
     @Test
     public void whoStopsClientsReadsNoMoreOfTheirCommands() throws IOException {
         visit("stopClients", (station, client) -> {
@@ -452,6 +458,7 @@ public abstract class TransportContract {
         return new String(socket.getInputStream().readNBytes(length), US_ASCII);
     }
 
+    /** A handler that has taken over a connection is notified exactly once when the client disconnects. */
     @Test
     public void whoTakesAConnectionOverIsToldOnceThatItsClientIsGone() throws IOException {
         takeOver("the end of a connection that was taken over", (station, echo, socket) -> {
@@ -466,6 +473,7 @@ public abstract class TransportContract {
         });
     }
 
+    /** A handler that has taken over a connection sees whether the connection is writable. */
     @Test
     public void whoTakesAConnectionOverSeesWhetherItsClientReads() throws IOException {
         takeOver("isWritable", (station, echo, socket) -> {
@@ -480,6 +488,7 @@ public abstract class TransportContract {
         });
     }
 
+    /** Bytes that a handler wrote before closing its connection still reach the client. */
     @Test
     public void whoTakesAConnectionOverCanCloseItAfterLastWords() throws IOException {
         takeOver("closing a connection that was taken over", (station, echo, socket) -> {

@@ -343,9 +343,9 @@ class ChecksTest {
         ClientOperation refused = new ClientOperation(1, 1, Kind.SET, 0, 0, Consistency.HIGH, 0);
         refused.outcome = Outcome.REFUSED;
         new KnownOutcomes(report, applied(1L)).check(List.of(refused));
-        expect("refused never happens");
+        expect("refused writes are never applied");
         new KnownOutcomes(report, applied(1L)).check(List.of(done(2, 1, Kind.SET, 0, at(9, 0), 2)));
-        expect("acknowledged is never lost");
+        expect("acknowledged writes are never lost");
     }
 
     @Test

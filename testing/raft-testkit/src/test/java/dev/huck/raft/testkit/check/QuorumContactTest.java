@@ -51,7 +51,7 @@ class QuorumContactTest {
         contact.observe(leader, 1_500);
         assertEquals(List.of(), violations);
         contact.observe(leader, 1_501);
-        assertEquals(List.of("a leader without its quorum gives way"), violations);
+        assertEquals(List.of("a leader without a quorum steps down"), violations);
     }
 
     @Test

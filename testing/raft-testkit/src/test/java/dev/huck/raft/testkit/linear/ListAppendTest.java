@@ -37,7 +37,7 @@ class ListAppendTest {
 
     @Test
     void acknowledgedElementThatALaterReadLacksIsFound() {
-        refused("no order fits", append("a", "1", 0, 1), append("a", "2", 2, 3), read("a", 4, 5, "1"));
+        refused("dependency cycle", append("a", "1", 0, 1), append("a", "2", 2, 3), read("a", 4, 5, "1"));
     }
 
     @Test
@@ -53,13 +53,13 @@ class ListAppendTest {
 
     @Test
     void inventedElementIsFound() {
-        refused("nobody appended", append("a", "1", 0, 1), read("a", 2, 3, "1", "7"));
+        refused("never appended", append("a", "1", 0, 1), read("a", 2, 3, "1", "7"));
     }
 
     @Test
     void readersThatSeeDifferentOrdersAreFound() {
         refused(
-                "do not fit",
+                "incompatible orders",
                 append("a", "1", 0, 9),
                 append("a", "2", 0, 9),
                 read("a", 1, 2, "1", "2"),
@@ -68,7 +68,7 @@ class ListAppendTest {
 
     @Test
     void elementsInTheWrongOrderOfTimeAreFound() {
-        refused("no order fits", append("a", "1", 0, 1), append("a", "2", 2, 3), read("a", 4, 5, "2", "1"));
+        refused("dependency cycle", append("a", "1", 0, 1), append("a", "2", 2, 3), read("a", 4, 5, "2", "1"));
     }
 
     @Test
@@ -76,7 +76,7 @@ class ListAppendTest {
         Step[] history = {
             append("a", "1", 0, 1), append("a", "2", 2, 20), read("a", 4, 5, "1", "2"), read("a", 6, 7, "1")
         };
-        refused("no order fits", history);
+        refused("dependency cycle", history);
         assertNull(ListAppend.check(List.of(history), false));
     }
 
@@ -84,7 +84,7 @@ class ListAppendTest {
     void circleOverTwoListsIsFound() {
         // The first two reads show that the append to a came first, and the last two that the append to b came first.
         refused(
-                "no order fits",
+                "dependency cycle",
                 append("a", "1", 0, 100),
                 append("b", "2", 0, 100),
                 read("a", 10, 11, "1"),

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The tests and planted bugs named in the tables of {@code tables/test-coverage.md},
+ * Checks that the tests and planted bugs named in the tables of {@code tables/test-coverage.md},
  * {@code docs/internals/known-raft-failures.md} and the engine's {@code DESIGN.md} exist.
  */
 class NamedTestsTest {
@@ -39,7 +39,7 @@ class NamedTestsTest {
         };
     }
 
-    /** The last column of each row. */
+    /** Returns the last column of each row of a section's table. */
     private static List<String> rows(String section) throws IOException {
         String page = Files.readString(PROJECT.resolve(pageOf(section)));
         int start = page.indexOf("\n## " + section + "\n");
@@ -66,7 +66,7 @@ class NamedTestsTest {
         return sources;
     }
 
-    /** Whether a class of this name has a method of that name which JUnit runs. */
+    /** Returns whether a class of this name has a JUnit test method of that name. */
     private static boolean isTest(List<Path> sources, String type, String method) {
         return sources.stream().filter(file -> file.endsWith(type + ".java")).anyMatch(file -> isTestIn(file, method));
     }
@@ -113,12 +113,12 @@ class NamedTestsTest {
     }
 
     @Test
-    void whatDoesNotExistIsSeen() throws IOException {
+    void missingTestIsDetected() throws IOException {
         assertTrue(rows(FAILURES).size() >= 30, () -> "the table is short");
         assertTrue(rows(CRASHES).size() >= 10, () -> "the table is short");
         assertTrue(rows(GUARANTEES).size() >= 25, () -> "the table is short");
-        assertTrue(isTest(sources(), "NamedTestsTest", "whatDoesNotExistIsSeen"));
+        assertTrue(isTest(sources(), "NamedTestsTest", "missingTestIsDetected"));
         assertTrue(!isTest(sources(), "NamedTestsTest", "isTestIn"));
-        assertTrue(!isTest(sources(), "NoSuchTest", "whatDoesNotExistIsSeen"));
+        assertTrue(!isTest(sources(), "NoSuchTest", "missingTestIsDetected"));
     }
 }

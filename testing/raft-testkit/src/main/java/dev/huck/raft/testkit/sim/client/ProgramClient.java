@@ -153,7 +153,7 @@ public final class ProgramClient {
         private void replied(SimReply reply) {
             Command command = asked;
             if (command == null) {
-                world.violated("answers", name + " gets a reply too many: " + reply);
+                world.violated("answers", name + " gets an unexpected extra reply: " + reply);
                 return;
             }
             String text = reply.bytes() == null ? reply.text() : new String(reply.bytes(), StandardCharsets.UTF_8);

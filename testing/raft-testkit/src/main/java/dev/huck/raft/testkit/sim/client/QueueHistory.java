@@ -99,7 +99,7 @@ public final class QueueHistory implements StormClient.History {
             int takers = unheard.getOrDefault(queue, 0);
             if (count > takers) {
                 violated(count + " elements of " + queue + " are lost, and only " + takers
-                        + " clients may have taken one without hearing of it");
+                        + " clients may have taken one without receiving the reply");
             }
         });
     }
@@ -122,7 +122,7 @@ public final class QueueHistory implements StormClient.History {
             }
             for (String element : look.elements) {
                 if (gone.getOrDefault(element, Long.MAX_VALUE) < look.called) {
-                    violated(element + " was gone, and is there again");
+                    violated(element + " was removed, and has reappeared");
                     return;
                 }
             }

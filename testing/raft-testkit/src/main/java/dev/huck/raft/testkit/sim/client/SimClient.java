@@ -145,12 +145,12 @@ public final class SimClient extends ReconnectingClient {
         for (SimReply reply : replies) {
             ClientOperation operation = outstanding.poll();
             if (operation == null) {
-                world.violated("answers", name + " gets a reply too many: " + reply);
+                world.violated("answers", name + " gets an unexpected extra reply: " + reply);
                 return;
             }
             if (operation == SETTING) {
                 if (!"OK".equals(reply.text())) {
-                    world.violated("answers", "RAFT READ is answered with" + reply);
+                    world.violated("answers", "RAFT READ is answered with " + reply);
                 }
                 continue;
             }

@@ -127,13 +127,13 @@ public final class SimReader implements SimConnection.Peer {
             if (!settingAnswered) {
                 settingAnswered = true;
                 if (!"OK".equals(reply.text())) {
-                    world.violated("answers", "RAFT READ is answered with" + reply);
+                    world.violated("answers", "RAFT READ is answered with " + reply);
                 }
                 continue;
             }
             ClientOperation read = outstanding.poll();
             if (read == null) {
-                world.violated("answers", "reader " + number + " gets a reply too many: " + reply);
+                world.violated("answers", "reader " + number + " gets an unexpected extra reply: " + reply);
                 return;
             }
             workload.answered(read, reply);

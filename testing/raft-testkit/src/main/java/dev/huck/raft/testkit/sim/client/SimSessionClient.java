@@ -162,7 +162,7 @@ public final class SimSessionClient extends ReconnectingClient {
         for (SimReply reply : replies) {
             Sent to = sent.poll();
             if (to == null) {
-                world.violated("answers", name + " gets a reply too many: " + reply);
+                world.violated("answers", name + " gets an unexpected extra reply: " + reply);
                 return;
             }
             if (to.operation == null) {

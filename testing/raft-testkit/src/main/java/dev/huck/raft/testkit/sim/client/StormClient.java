@@ -171,7 +171,7 @@ public final class StormClient extends ReconnectingClient {
         for (SimReply reply : replies) {
             Pending asked = outstanding.poll();
             if (asked == null) {
-                world.violated("answers", name + " gets a reply too many: " + reply);
+                world.violated("answers", name + " gets an unexpected extra reply: " + reply);
                 return;
             }
             String text = reply.text() == null ? "" : reply.text();

@@ -103,7 +103,7 @@ public final class Addresses {
             SimHost known = at(host.join());
             SimHost better = known == null || hasData(known) ? null : another(host);
             if (better != null) {
-                world.trace(host.number(), "is told of n" + (better.number() + 1));
+                world.trace(host.number(), "gets the join address of n" + (better.number() + 1));
                 host.join(better.address());
                 cluster.crash(host, false);
                 cluster.startIn(20_000 * MICRO, host);

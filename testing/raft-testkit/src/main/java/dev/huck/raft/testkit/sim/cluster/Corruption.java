@@ -16,17 +16,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Corrupts the memory of one state machine once in a run, and checks that the nodes report the divergence correctly.
  *
- * <ul><li>Only the node with the corrupted state machine is blamed, and no divergence is reported while all results are
- * equal.
- * <li>A report that claims to be exact names the first entry with a different result; other reports name no earlier
- *     entry. <li>Once the corrupted node has learned that it is the one that differs, its state machine returns no more
- *     wrong results, at any consistency level, except in the batch in which it learns this. Earlier replies are not
- *     retracted. <li>In a healed cluster in which a majority of voters is correct, a state machine that returned a
- *     different result is detected; the node is then rebuilt, or wiped and readmitted. </ul>
+ * <ul>
+ *   <li>Only the node with the corrupted state machine is blamed, and no divergence is reported while all results are
+ *       equal.
+ *   <li>A report that claims to be exact names the first entry with a different result; other reports name no earlier
+ *       entry.
+ *   <li>Once the corrupted node has learned that it has diverged, its state machine returns no more wrong results, at
+ *       any consistency level, except in the batch in which it learns this. Earlier replies are not retracted.
+ *   <li>In a healed cluster in which a majority of voters is correct, a state machine that returned a different result
+ *       is detected; the node is then rebuilt, or wiped and readmitted.
+ * </ul>
  *
- * A corruption that has not changed the result of any write need not be detected. If other nodes received the corrupted
- * state in a snapshot before its detection, three nodes could not tell which state is right, so the simulator drops
- * such snapshots.
+ * <p>A corruption that has not changed the result of any write need not be detected. If other nodes received the
+ * corrupted state in a snapshot before its detection, three nodes could not tell which state is right, so the simulator
+ * drops such snapshots.
  */
 public final class Corruption {
     private static final long MILLI = 1_000_000L;
@@ -76,7 +79,7 @@ public final class Corruption {
             return Flip.NONE;
         }
         isTurned = true;
-        world.trace(process.host().number(), "has a bit turned at index " + (position >> 16) + ": " + armed);
+        world.trace(process.host().number(), "has a bit flipped at index " + (position >> 16) + ": " + armed);
         return armed;
     }
 
@@ -93,8 +96,8 @@ public final class Corruption {
             lastEvent = lastEvent == 0 ? world.events() : lastEvent;
             if (world.events() != lastEvent) {
                 world.violated(
-                        "wrong machines do not serve",
-                        "n" + (process.host().number() + 1) + " has found that its machine is wrong since index "
+                        "diverged state machines do not serve",
+                        "n" + (process.host().number() + 1) + " has detected that its state machine diverged at index "
                                 + first
                                 + ", and gives a wrong result of " + (isWrite ? "a write" : "a read") + " at index "
                                 + (position >> 16));
@@ -129,7 +132,7 @@ public final class Corruption {
         }
         SimHost wrong = victim;
         if (wrong == null || first == 0) {
-            world.violated("divergence", what + ", and no machine has given another result");
+            world.violated("divergence", what + ", and no state machine has returned a different result");
         } else if (diverged.alone().isPresent() && !isAccused(wrong, diverged)) {
             world.violated("divergence", what + ", and n" + (wrong.number() + 1) + " is wrong");
         } else if (diverged.exact() ? diverged.index() != first : diverged.index() < first) {

@@ -297,7 +297,7 @@ public final class Invariants implements SimLog.Observer {
             before.appendOnly.observe(core);
         }
         if (core.term() >= Strangers.FIRST_TERM) {
-            world.violated("strangers are not heard", "store " + core.storeId() + " is in term " + core.term());
+            world.violated("foreign frames are ignored", "store " + core.storeId() + " is in term " + core.term());
         }
         if (process.isAlive() && core.role() == Role.LEADER) { // After a crash, the log may have changed.
             SimLog log = process.host().log();

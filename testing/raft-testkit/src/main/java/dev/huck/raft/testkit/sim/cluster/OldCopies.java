@@ -52,7 +52,7 @@ public final class OldCopies {
         cluster.bury(process, false);
         boolean reverted = host.revert(invariants);
         if (reverted) {
-            world.trace(host.number(), "is an old copy of itself");
+            world.trace(host.number(), "restarts from an old copy of its disks");
         }
         cluster.startIn(1_000 * MICRO, host);
         return reverted;

@@ -33,7 +33,7 @@ final class Promises {
         try {
             message = PeerCodec.decode(frame).message();
         } catch (FrameException e) {
-            world.violated("frames", "a node sends what can't be read: " + e.getMessage());
+            world.violated("frames", "a node sends an undecodable frame: " + e.getMessage());
             return;
         }
         if (message instanceof Message.RequestVote request) {
@@ -76,7 +76,7 @@ final class Promises {
         }
         durable(from, log.configurationAtMost(match), message);
         if (log.last().index() < match && from.host().durableLast() < match) {
-            world.violated("acknowledge after write", message + " leaves, and the log ends at " + log.last());
+            world.violated("acknowledge after write", message + " is sent, but the log ends at " + log.last());
         }
     }
 
@@ -85,7 +85,7 @@ final class Promises {
         if (from.host().log().durableLast() < match && from.host().durableLast() < match) {
             world.violated(
                     "acknowledge after sync",
-                    message + " leaves, and only " + from.host().durableLast() + " is on the disk");
+                    message + " is sent, but only " + from.host().durableLast() + " is on the disk");
         }
     }
 }

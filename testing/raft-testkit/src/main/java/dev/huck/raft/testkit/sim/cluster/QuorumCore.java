@@ -60,7 +60,7 @@ public final class QuorumCore {
     }
 
     private void sendAway(SimHost host, SimRandom choice) {
-        world.trace(host.number(), "goes away for ever");
+        world.trace(host.number(), "is taken down permanently");
         host.goAway();
         if (profile.rate(FaultKind.HANG) > 0 && choice.nextBoolean()) {
             host.trouble().stick(); // The node stays connected to all other nodes.

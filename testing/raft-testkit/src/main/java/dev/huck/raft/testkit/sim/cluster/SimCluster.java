@@ -249,7 +249,7 @@ public final class SimCluster {
         }
         setup.upgrade(host, hosts);
         if (world.isTraced()) {
-            world.trace(host.number(), "starts" + (host.join() == null ? "" : ", told of " + host.join()));
+            world.trace(host.number(), "starts" + (host.join() == null ? "" : ", with the join address " + host.join()));
         }
         HostIo io = new HostIo(world, process, profile, disks, () -> calm, this::untilCalm);
         double late = profile.rate(FaultKind.LATE_TIMERS);
@@ -320,7 +320,7 @@ public final class SimCluster {
             crash(host, false);
             host.powerCut(isCountedWhenWritten());
         }
-        world.trace(-1, "all lose power; what is left of what was committed ends at " + invariants.rackLost(hosts));
+        world.trace(-1, "all hosts lose power; the surviving committed entries end at " + invariants.rackLost(hosts));
     }
 
     /** Kills a node. A power failure also loses unsynced data. */

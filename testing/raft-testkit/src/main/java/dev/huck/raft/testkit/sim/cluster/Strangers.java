@@ -48,7 +48,7 @@ final class Strangers {
                     message));
             return otherVersion ? ofAnotherVersion(frame) : frame;
         } catch (FrameException e) {
-            throw new IllegalStateException("a node sent what can't be read", e);
+            throw new IllegalStateException("a node sent an undecodable frame", e);
         }
     }
 

@@ -120,7 +120,7 @@ public final class Faults {
             case LEASE -> leases.begin(random);
             case BIT_FLIP -> turnBit(random);
             case HANG_UP -> application.hangUp(random);
-            default -> throw new IllegalStateException(kind + " does not happen at moments");
+            default -> throw new IllegalStateException(kind + " is not a scheduled kind of fault");
         };
     }
 

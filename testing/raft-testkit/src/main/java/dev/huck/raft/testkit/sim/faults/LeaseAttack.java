@@ -110,7 +110,7 @@ final class LeaseAttack {
      * commit.
      */
     private void deaf(SimHost leader) {
-        world.trace(leader.number(), "hears nobody");
+        world.trace(leader.number(), "receives no frames");
         cut(leader, false, true);
     }
 

@@ -53,13 +53,13 @@ public final class Operator {
     }
 
     boolean transfer() {
-        return act(cluster.leader(), "is asked to hand over", Node::transferLeadership);
+        return act(cluster.leader(), "is asked to transfer leadership", Node::transferLeadership);
     }
 
     boolean transfer(SimHost transferee) {
         return act(
                 cluster.leader(),
-                "is asked to hand over to n" + (transferee.number() + 1),
+                "is asked to transfer leadership to n" + (transferee.number() + 1),
                 node -> node.transferLeadership(transferee.address()));
     }
 
@@ -231,7 +231,7 @@ public final class Operator {
                 }
                 act(
                         leader,
-                        "is asked to remove the late " + member.nodeId(),
+                        "is asked to remove the lost member " + member.nodeId(),
                         node -> node.removeMember(member.nodeId()));
                 return true;
             }
@@ -284,7 +284,7 @@ public final class Operator {
     private boolean lookAfterWrong(@Nullable SimHost leader, @Nullable CoreView core) {
         SimHost wrong = cluster.corruption().givenUp();
         if (wrong != null && core != null && othersAreQuorum(wrong, core)) {
-            world.trace(wrong.number(), "has a machine that is wrong for good");
+            world.trace(wrong.number(), "has a corrupted state machine that can't be rebuilt");
             empty(wrong);
             emptiedWrongAt = world.now();
             return true;
@@ -326,7 +326,7 @@ public final class Operator {
             returns[host.number()] = returning ? world.now() + 6_000 * MILLI : 1;
             if (returning) {
                 cluster.crash(host, true);
-                world.trace(host.number(), "is told to take its place again");
+                world.trace(host.number(), "is restarted for readmission");
                 host.learner(false);
                 host.readmitted(true);
                 host.join(leader.address());

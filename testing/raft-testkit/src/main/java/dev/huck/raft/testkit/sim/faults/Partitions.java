@@ -48,7 +48,7 @@ final class Partitions {
             return false;
         }
         long lasting = 1_000 * MILLI + random.nextLong(2_000 * MILLI);
-        world.trace(leader.number(), "is cut off and haunted");
+        world.trace(leader.number(), "is cut off and receives only old frames");
         List<int[]> links = new ArrayList<>();
         for (SimHost other : cluster.hosts()) {
             if (other != leader) {

@@ -132,7 +132,7 @@ public final class WatchedMachine implements Machine {
         try {
             copy.restore(new DataInputStream(new ByteArrayInputStream(state)));
         } catch (IOException e) {
-            throw new IllegalStateException("the machine can't restore its own snapshot", e);
+            throw new IllegalStateException("the state machine can't restore its own snapshot", e);
         }
         byte @Nullable [] again = state(copy);
         if (again != null) {
@@ -149,7 +149,7 @@ public final class WatchedMachine implements Machine {
         try {
             snapshot.writeTo(new DataOutputStream(bytes));
         } catch (IOException e) {
-            throw new IllegalStateException("the machine can't write its snapshot", e);
+            throw new IllegalStateException("the state machine can't write its snapshot", e);
         } finally {
             snapshot.discard();
         }

@@ -73,7 +73,7 @@ public record RunSpec(long seed, Set<FaultKind> faults, long millis, @Nullable S
                 case "--faults" -> spec = spec.withFaults(kinds(value));
                 case "--millis" -> spec = spec.withMillis(Long.parseLong(value));
                 case "--only" -> spec = spec.withOnly(occurrences(value));
-                default -> throw new IllegalArgumentException("what is '" + words[i] + "' in '" + text + "'?");
+                default -> throw new IllegalArgumentException("unknown option '" + words[i] + "' in '" + text + "'");
             }
         }
         if (seed == null) {

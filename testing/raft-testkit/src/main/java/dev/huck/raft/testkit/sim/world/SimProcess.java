@@ -194,15 +194,15 @@ public final class SimProcess {
 
     private String reason() {
         if (node == null || node.node().status().role() != Role.SHUTDOWN) {
-            return "it does not say why";
+            return "the node reports no reason";
         }
         try {
             node.node().awaitClose();
-            return "it says that all is well";
+            return "the node reports a normal shutdown";
         } catch (HuckException e) {
             return text(e);
         } catch (InterruptedException e) {
-            throw new IllegalStateException("it had ended", e);
+            throw new IllegalStateException("interrupted although the node had stopped", e);
         }
     }
 
