@@ -1,5 +1,8 @@
-/** The engine: a pure consensus core in a thin shell. Found by {@link java.util.ServiceLoader}; nothing to compile against. */
-@SuppressWarnings("module") // the testkit is compiled after this
+/**
+ * The Raft engine: a deterministic consensus core, and the threads and I/O around it. It is found by
+ * {@link java.util.ServiceLoader} and exports no API to compile against.
+ */
+@SuppressWarnings("module") // the testkit module, named in the exports, is compiled after this module
 @org.jspecify.annotations.NullMarked
 module dev.huck.raft.core {
     requires dev.huck.raft.api;
@@ -35,7 +38,7 @@ module dev.huck.raft.core {
     exports dev.huck.raft.core.wire to
             dev.huck.raft.testkit;
 
-    // The search of all orders of events reads whole states, whatever fields they have.
+    // The testkit's exhaustive search reads the fields of the consensus state by reflection.
     opens dev.huck.raft.core.cluster to
             dev.huck.raft.testkit;
     opens dev.huck.raft.core.consensus to

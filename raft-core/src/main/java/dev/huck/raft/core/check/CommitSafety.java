@@ -4,21 +4,21 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.core.cluster.Configuration;
 
 /**
- * All nodes commit the same entry at each index, and a quorum of the configuration in force holds it durably when it is
- * first committed (Raft §5.3). A leader commits entries of earlier terms only through one of its own (Raft §5.4.2,
- * figure 8). That rule is checked directly, because breaking it only causes damage after five elections in a certain
- * order.
+ * Checks that all nodes commit the same entry at each index, and that a quorum of the current configuration has the
+ * entry durably when it is first committed (Raft §5.3). Also checks that a leader commits entries of earlier terms only
+ * by committing an entry of its own term (Raft §5.4.2, figure 8). That rule is checked directly, because breaking it
+ * only causes damage after five elections in a certain order.
  */
 public final class CommitSafety {
-    /** Knows what would survive a power failure. */
+    /** Tells which entries would survive a power failure on each node. */
     public interface Disks {
         /**
-         * Whether a store holds an entry durably.
+         * Whether a node has stored an entry durably.
          *
-         * @param storeId the store
-         * @param index the entry
-         * @param term its term
-         * @return true if it would survive a power failure now, in the log or in a snapshot
+         * @param storeId the node's store id
+         * @param index the entry's index
+         * @param term the entry's term
+         * @return true if the entry would survive a power failure now, in the log or in a snapshot
          */
         boolean hold(long storeId, long index, long term);
     }
@@ -27,13 +27,6 @@ public final class CommitSafety {
     private final Disks disks;
     private final CommittedLog committed;
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     * @param disks all disks
-     * @param committed receives the committed entries
-     */
     public CommitSafety(Report report, Disks disks, CommittedLog committed) {
         this.report = report;
         this.disks = disks;
@@ -43,9 +36,10 @@ public final class CommitSafety {
     /**
      * Checks a node whose commit index may have advanced.
      *
-     * @param core the node's core
-     * @param from its commit index at the previous check
-     * @param before the configuration then: one step may commit under it and then change it
+     * @param core the node's consensus core
+     * @param from the node's commit index at the previous check
+     * @param before the configuration at the previous check: one step may commit under that configuration and then
+     *     change it
      */
     public void observe(CoreView core, long from, Configuration before) {
         if (core.role() == Role.LEADER && core.commitIndex() > from && core.termAt(core.commitIndex()) != core.term()) {

@@ -2,24 +2,21 @@ package dev.huck.raft.core.check;
 
 import dev.huck.raft.api.spi.LogEntry;
 
-/** No node drops a committed entry from the end of its log, because every later leader has it (Raft §5.4). */
+/**
+ * Checks that no node truncates a committed entry from the end of its log, which is never needed because every later
+ * leader has that entry (Raft §5.4).
+ */
 public final class CommittedKept {
     private final Report report;
     private final CommittedLog committed;
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     * @param committed the committed entries
-     */
     public CommittedKept(Report report, CommittedLog committed) {
         this.report = report;
         this.committed = committed;
     }
 
     /**
-     * Checks an entry that a node drops.
+     * Reports a violation if an entry that a node discards is committed.
      *
      * @param entry the entry
      */
@@ -32,10 +29,10 @@ public final class CommittedKept {
     }
 
     /**
-     * Checks a node that drops the end of its log.
+     * Reports a violation if a node truncates its log at or before a committed entry.
      *
-     * @param core its core
-     * @param from the first dropped entry
+     * @param core the node's consensus core
+     * @param from index of the first truncated entry
      */
     public void truncated(CoreView core, long from) {
         if (from <= committed.last()) {

@@ -4,8 +4,8 @@ import dev.huck.raft.api.spi.LogPosition;
 import java.util.Arrays;
 
 /**
- * The committed entries, in order. Consecutive entries of one term that were committed in one term are stored as one
- * item, so the size depends on the number of leaders and not of entries.
+ * The terms of the committed entries, in order. Consecutive entries of one term that were committed in the same term
+ * are stored as one run, so the memory use depends on the number of leaders and not of entries.
  */
 public final class CommittedLog {
     private long[] firsts = new long[16];
@@ -15,12 +15,16 @@ public final class CommittedLog {
     private long base;
     private long last;
 
-    /** @return the index of the last one */
+    /**
+     * @return the index of the last committed entry
+     */
     public long last() {
         return last;
     }
 
-    /** @return the entry before the first known one */
+    /**
+     * @return the index of the entry before the first recorded entry
+     */
     public long base() {
         return base;
     }
@@ -28,12 +32,12 @@ public final class CommittedLog {
     /**
      * Returns the term of a committed entry.
      *
-     * @param index the entry, after {@link #base} and up to {@link #last}
-     * @return its term
+     * @param index the entry's index, after {@link #base} and up to {@link #last}
+     * @return the term
      */
     public long term(long index) {
         int run = runs - 1;
-        while (firsts[run] > index) { // Nearly all queries are for one of the last items.
+        while (firsts[run] > index) { // Nearly all queries are for one of the last runs.
             run--;
         }
         return terms[run];
@@ -54,7 +58,7 @@ public final class CommittedLog {
     }
 
     /**
-     * Forgets entries that were given up because all copies are lost.
+     * Forgets committed entries that the cluster has given up because all their copies are lost.
      *
      * @param through the last entry to keep
      */

@@ -4,9 +4,9 @@ import dev.huck.raft.core.cluster.Limits;
 import dev.huck.raft.core.consensus.Held;
 
 /**
- * A core's memory stays within its limits: recent entries, proposals that are not applied, entries passed to the state
- * machine, messages in flight to a peer, reads that wait for an index (dissertation §10.2, flow control of pipelined
- * appends).
+ * Checks that the consensus core's memory stays within its limits: cached entries, unapplied proposals, entries passed
+ * to the state machine, messages in flight to a peer, and reads that wait for a read index (dissertation §10.2, flow
+ * control of pipelined appends).
  */
 public final class CoreMemory {
     private static final String BOUNDS = "memory stays within its bounds";
@@ -17,21 +17,15 @@ public final class CoreMemory {
     private final Report report;
     private final Limits limits;
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     * @param limits the node's limits
-     */
     public CoreMemory(Report report, Limits limits) {
         this.report = report;
         this.limits = limits;
     }
 
     /**
-     * Checks a node between two turns.
+     * Checks a node's memory use between two event-loop iterations.
      *
-     * @param core its core
+     * @param core the node's consensus core
      * @param held the core's memory use
      */
     public void observe(CoreView core, Held held) {
@@ -59,7 +53,7 @@ public final class CoreMemory {
         }
     }
 
-    /** Checks that a window was open before its newest part was added. */
+    /** Checks that a flow-control window was not yet full when its newest item was added. */
     private void open(CoreView core, String what, long before, long size) {
         if (before < 0 || (before > 0 && before >= size)) {
             report.violated(
@@ -73,8 +67,8 @@ public final class CoreMemory {
      * Compares a core's counters with its actual memory use.
      *
      * @param core the core
-     * @param held by its own count
-     * @param anew counted again from scratch
+     * @param held the memory use according to the core's counters
+     * @param anew the memory use, recomputed from the core's data structures
      */
     public void compare(CoreView core, Held held, Held anew) {
         if (!held.equals(anew)) {

@@ -4,38 +4,55 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.cluster.Configuration;
 
-/** A node's consensus core, as seen by checks between two steps. */
+/** A read-only view of a node's consensus core, which the invariant checks read between two steps. */
 public interface CoreView {
 
     /** @return the node's store id */
     long storeId();
 
-    /** @return its role */
+    /**
+     * @return the node's role
+     */
     Role role();
 
-    /** @return its term */
+    /**
+     * @return the term
+     */
     long term();
 
-    /** @return the store id of the candidate it voted for in this term; 0 for none */
+    /**
+     * @return the store id of the candidate that the node voted for in this term; 0 for none
+     */
     long vote();
 
-    /** @return the last entry it knows to be committed */
+    /**
+     * @return the index of the last entry that the node knows to be committed
+     */
     long commitIndex();
 
-    /** @return the last entry of its log */
+    /**
+     * @return the last entry of the node's log
+     */
     LogPosition last();
 
-    /** @return the time of its newest event: monotonic nanoseconds */
+    /**
+     * @return the time of the node's newest event, in monotonic nanoseconds
+     */
     default long now() {
         return 0;
     }
 
-    /** @return the timestamp of that entry in nanoseconds since the epoch; 0 if no longer known */
+    /**
+     * @return the timestamp of the last log entry in nanoseconds since the epoch; 0 if no longer known
+     */
     default long lastStamp() {
         return 0;
     }
 
-    /** @return the end of its log before it was damaged, until it has all entries back; otherwise its last entry */
+    /**
+     * @return the position at which the log ended before it was damaged, until all entries are restored; otherwise the
+     *     position of the last entry
+     */
     default LogPosition position() {
         return last();
     }
@@ -43,22 +60,26 @@ public interface CoreView {
     /** @return the position before its log's first entry */
     LogPosition base();
 
-    /** @return whether it knows that acknowledged entries may be missing */
+    /**
+     * @return whether the node knows that it may have lost entries that it acknowledged
+     */
     default boolean isRecovering() {
         return false;
     }
 
     /**
-     * Whether it may answer reads without asking other nodes.
+     * Whether the node may answer reads without asking other nodes.
      *
      * @param now its own monotonic clock in nanoseconds
-     * @return whether it leads with a lease that is still valid
+     * @return whether the node is the leader and its lease is still valid
      */
     default boolean hasLease(long now) {
         return false;
     }
 
-    /** @return the configuration in force */
+    /**
+     * @return the current configuration
+     */
     Configuration configuration();
 
     /**

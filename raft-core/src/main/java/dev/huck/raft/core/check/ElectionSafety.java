@@ -4,25 +4,21 @@ import dev.huck.raft.api.Role;
 import java.util.HashMap;
 import java.util.Map;
 
-/** There is at most one leader per term in the whole cluster (Raft §5.2). */
+/** Checks that there is at most one leader per term in the whole cluster (Raft §5.2). */
 public final class ElectionSafety {
     private final Report report;
     private final Map<Long, Long> leaders = new HashMap<>();
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     */
     public ElectionSafety(Report report) {
         this.report = report;
     }
 
     /**
-     * Looks at a node.
+     * Records the node as its term's leader if it leads, and reports a violation if the term already has another
+     * leader.
      *
-     * @param core the node's core
-     * @return whether it is a new leader
+     * @param core the node's consensus core
+     * @return whether the node is a leader that was not recorded before
      */
     public boolean observe(CoreView core) {
         if (core.role() != Role.LEADER) {

@@ -3,7 +3,7 @@ package dev.huck.raft.core.check;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogPosition;
 
-/** A leader only appends to its log. It neither overwrites nor drops entries (Raft §5.3, figure 3). */
+/** Checks that a leader only appends to its log, and neither overwrites nor deletes entries (Raft §5.3, figure 3). */
 public final class LeaderAppendOnly {
     private final Report report;
     private long led;
@@ -12,16 +12,17 @@ public final class LeaderAppendOnly {
     /**
      * Creates the check for one run of a node.
      *
-     * @param report told of violations
+     * @param report receives the violations
      */
     public LeaderAppendOnly(Report report) {
         this.report = report;
     }
 
     /**
-     * Checks the node.
+     * Reports a violation if the node is a leader whose log has lost or changed its last entry since the previous
+     * check.
      *
-     * @param core its core
+     * @param core the node's consensus core
      */
     public void observe(CoreView core) {
         if (core.role() != Role.LEADER) {

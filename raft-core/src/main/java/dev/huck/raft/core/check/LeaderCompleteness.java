@@ -1,16 +1,10 @@
 package dev.huck.raft.core.check;
 
-/** A new leader has every entry that was committed in earlier terms (Raft §5.4). */
+/** Checks that a new leader has every entry that was committed in earlier terms (Raft §5.4). */
 public final class LeaderCompleteness {
     private final Report report;
     private final CommittedLog committed;
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     * @param committed what is committed
-     */
     public LeaderCompleteness(Report report, CommittedLog committed) {
         this.report = report;
         this.committed = committed;
@@ -19,14 +13,14 @@ public final class LeaderCompleteness {
     /**
      * Checks a node that has become leader.
      *
-     * @param core its core
+     * @param core the node's consensus core
      */
     public void elected(CoreView core) {
         long index = committed.lastCommittedBefore(core.term());
         if (index <= core.base().index()) {
             return;
         }
-        // Because of log matching, the last one proves all before it.
+        // By the Log Matching Property, a log that has the last committed entry has all earlier entries too.
         if (core.termAt(index) != committed.term(index)) {
             report.violated(
                     "leader completeness",

@@ -5,25 +5,20 @@ import dev.huck.raft.core.cluster.Configuration;
 import dev.huck.raft.core.cluster.Member;
 
 /**
- * Leaders make one membership change at a time, and only after committing an entry of their own term. A removed leader
- * steps down (Raft §6; dissertation §4).
+ * Checks that a leader makes one membership change at a time and only after committing an entry of its own term, and
+ * that a removed leader steps down (Raft §6; dissertation §4).
  */
 public final class MembershipRules {
     private final Report report;
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     */
     public MembershipRules(Report report) {
         this.report = report;
     }
 
     /**
-     * Checks a node after a step.
+     * Checks the rules for membership changes on a node after one step of its consensus core.
      *
-     * @param core the node's core
+     * @param core the node's consensus core
      * @param before its configuration before the step
      */
     public void observe(CoreView core, Configuration before) {

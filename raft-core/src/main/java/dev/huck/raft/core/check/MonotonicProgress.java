@@ -1,6 +1,9 @@
 package dev.huck.raft.core.check;
 
-/** A running node's term (Raft §5.1), commit index (Raft §5.3, figure 2) and log base (Raft §7) never decrease. */
+/**
+ * Checks that a running node's term (Raft §5.1), commit index (Raft §5.3, figure 2) and log base (Raft §7) never
+ * decrease.
+ */
 public final class MonotonicProgress {
     private final Report report;
     private long term;
@@ -10,16 +13,17 @@ public final class MonotonicProgress {
     /**
      * Creates the check for one run of a node.
      *
-     * @param report told of violations
+     * @param report receives the violations
      */
     public MonotonicProgress(Report report) {
         this.report = report;
     }
 
     /**
-     * Checks the node.
+     * Reports a violation if the node's term, commit index or log base has decreased, or its commit index is beyond its
+     * log.
      *
-     * @param core its core
+     * @param core the node's consensus core
      */
     public void observe(CoreView core) {
         term = advanced("term", term, core.term(), core);

@@ -1,41 +1,56 @@
 package dev.huck.raft.core.check;
 
-/** A node's memory outside its core, as seen by checks between two events. */
+/** A node's memory use outside its consensus core, which the invariant checks read between two events. */
 public interface NodeView {
 
-    /** @return bytes of all clients' commands and recorded replies, by the node's count */
+    /**
+     * @return bytes of all clients' commands and recorded replies, according to the node's counter
+     */
     long commandBytes();
 
-    /** @return bytes of commands being forwarded to the leader, without the newest */
+    /**
+     * @return bytes of commands being forwarded to the leader, not counting the newest command
+     */
     long forwardedBytes();
 
-    /** @return number of messages that wait until their term is durable */
+    /**
+     * @return number of outgoing messages that are held back until their term is durable
+     */
     int messagesHeldBack();
 
     /** @return bytes of members' messages that wait until the sender's new incarnation is recorded */
     long earlyBytes();
 
-    /** @return messages of members that the loop has not processed yet */
+    /**
+     * @return bytes of peer messages that the event loop has not processed yet
+     */
     Arrived arrived();
 
     /**
-     * Bytes of messages that wait for the loop, by kind. A single message of a kind is not counted.
+     * Bytes of peer messages that are queued for the event loop, by kind. A message that is the only one of its kind is
+     * not counted.
      *
-     * @param repeated appends with entries, and snapshot chunks
-     * @param forwarded clients' commands and their replies
-     * @param control all others
+     * @param repeated bytes of appends with entries, and of snapshot chunks
+     * @param forwarded bytes of forwarded client commands and their replies
+     * @param control bytes of all other messages
      */
     record Arrived(long repeated, long forwarded, long control) {}
 
-    /** @return number of commands that wait for others, whichever node their clients are connected to */
+    /**
+     * @return number of blocked commands, whichever node their clients are connected to
+     */
     int waiting();
 
     /** @return number of open client sessions */
     int sessions();
 
-    /** @return their bytes, by the node's count */
+    /**
+     * @return bytes of all client sessions, according to the node's counter
+     */
     long sessionBytes();
 
-    /** @return their bytes, counted again from scratch */
+    /**
+     * @return bytes of all client sessions, recomputed from the sessions themselves
+     */
     long sessionBytesAnew();
 }

@@ -4,14 +4,14 @@ import dev.huck.raft.core.cluster.Configuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The checks that a node can make on its own, after each turn of its loop and before the results of that turn leave the
- * node. They cost a few comparisons per turn and one per entry, and memory that only grows with the number of leaders.
- * What other nodes hold is taken from their messages.
+ * The invariant checks that a node can run on itself, after each event-loop iteration and before the results of that
+ * iteration leave the node. They cost a few comparisons per iteration and one per entry, and memory that only grows
+ * with the number of leaders. The checks trust other nodes' messages about the entries that those nodes have stored.
  *
- * <p>Not thread-safe; for the loop.
+ * <p>Not thread-safe; used by the event loop's thread only.
  */
 public final class OwnInvariants {
-    /** Throws an {@link AssertionError}, which stops the node. */
+    /** A reporter that throws an {@link AssertionError} for a violation, which stops the node. */
     public static final Report THROW = (invariant, message) -> {
         throw new AssertionError("broken invariant, " + invariant + ": " + message);
     };
@@ -36,7 +36,7 @@ public final class OwnInvariants {
     /**
      * Creates the checks for one run of a node.
      *
-     * @param report told of violations
+     * @param report receives the violations
      */
     public OwnInvariants(Report report) {
         this.progress = new MonotonicProgress(report);
@@ -52,7 +52,7 @@ public final class OwnInvariants {
     /**
      * Checks entries that are about to be dropped from the end of the log. Call before {@link #after}.
      *
-     * @param core the node's core
+     * @param core the node's consensus core
      * @param from the first dropped entry
      */
     public void truncated(CoreView core, long from) {
@@ -60,9 +60,9 @@ public final class OwnInvariants {
     }
 
     /**
-     * Checks the core after some steps.
+     * Checks all invariants of the consensus core after it has processed a batch of events.
      *
-     * @param core the node's core
+     * @param core the node's consensus core
      */
     public void after(CoreView core) {
         progress.observe(core);

@@ -4,7 +4,10 @@ import dev.huck.raft.core.cluster.Configuration;
 import dev.huck.raft.core.cluster.Member;
 import java.util.function.LongPredicate;
 
-/** Counts quorums for the checks, independently of the checked code. */
+/**
+ * Decides for the invariant checks whether a set of nodes is a quorum, without using the quorum code that is being
+ * checked.
+ */
 public final class Quorums {
     private Quorums() {}
 
@@ -13,7 +16,7 @@ public final class Quorums {
      *
      * @param configuration the configuration
      * @param in whether a store is in the set
-     * @return true if it does
+     * @return true if the set is a quorum
      */
     public static boolean isQuorum(Configuration configuration, LongPredicate in) {
         int[] voters = new int[2];

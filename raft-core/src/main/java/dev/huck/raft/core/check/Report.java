@@ -1,14 +1,14 @@
 package dev.huck.raft.core.check;
 
-/** Receives violations. */
+/** Receives reports of violated invariants. */
 @FunctionalInterface
 public interface Report {
 
     /**
      * Reports a violated invariant.
      *
-     * @param invariant its name
-     * @param message what was observed
+     * @param invariant the invariant's name
+     * @param message a description of the violation
      */
     void violated(String invariant, String message);
 }

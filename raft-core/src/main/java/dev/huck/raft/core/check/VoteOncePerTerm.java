@@ -4,24 +4,19 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * A store votes for one candidate per term (Raft §5.2), also across restarts, because a vote is on disk before it is
- * sent (Raft §5.1, figure 2: persistent state).
+ * Checks that a node votes for only one candidate per term (Raft §5.2), also across restarts, and that a vote is on
+ * disk before it is sent (Raft §5.1, figure 2: persistent state).
  */
 public final class VoteOncePerTerm {
     private final Report report;
     private final Map<Ballot, Long> votes = new HashMap<>();
-    /** The last vote that was sent, by store. */
+    /** The last vote that each node sent, keyed by store id. */
     private final Map<Long, Vote> last = new HashMap<>();
 
     private record Ballot(long storeId, long term) {}
 
     private record Vote(long term, long candidate) {}
 
-    /**
-     * A check.
-     *
-     * @param report told of violations
-     */
     public VoteOncePerTerm(Report report) {
         this.report = report;
     }
@@ -46,7 +41,7 @@ public final class VoteOncePerTerm {
         if (newest == null || newest.term < term) {
             last.put(voter, new Vote(term, candidate));
         }
-        // A late reply of an earlier term is allowed: a newer term is on disk.
+        // A late vote reply for an earlier term is allowed if a newer term is on disk.
         if (durableTerm < term || (durableTerm == term && durableVote != candidate)) {
             report.violated(
                     "votes are durable",
@@ -58,7 +53,7 @@ public final class VoteOncePerTerm {
     /**
      * Checks a node between two steps: within a term, a vote does not change.
      *
-     * @param core its core
+     * @param core the node's consensus core
      */
     public void observe(CoreView core) {
         if (core.vote() == 0) {
@@ -73,7 +68,7 @@ public final class VoteOncePerTerm {
         }
         Vote vote = last.get(core.storeId());
         if (vote != null && vote.term == core.term() && vote.candidate == core.vote()) {
-            return; // As nearly always.
+            return; // The common case: the vote has not changed.
         }
         last.put(core.storeId(), new Vote(core.term(), core.vote()));
         if (vote != null && vote.term == core.term()) {
@@ -85,7 +80,7 @@ public final class VoteOncePerTerm {
     }
 
     /**
-     * Checks a node after a start.
+     * Checks that a restarted node still knows the last vote that it sent.
      *
      * @param core its core, as loaded from disk
      */

@@ -6,16 +6,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of membership: any number of steps that take effect together, by one joint configuration.
+ * A membership change: any number of steps that take effect together, through one joint configuration.
  *
- * @param basis index of the configuration that it was made for: if another one is in force, the change is refused; 0
- *     for any
- * @param steps at least one, carried out in this order; the change is done when everything that they ask for is
+ * @param basis index of the configuration that the change was made for: if another configuration is current, the change
+ *     is refused; 0 to accept any configuration
+ * @param steps at least one step, carried out in this order; the change is done when the results of all steps are
  *     committed
  */
 public record Change(long basis, List<Step> steps) {
 
-    /** Copies the list. */
+    /** Copies the list of steps and checks that it is not empty. */
     public Change {
         steps = List.copyOf(steps);
         if (steps.isEmpty()) {
@@ -24,7 +24,7 @@ public record Change(long basis, List<Step> steps) {
     }
 
     /**
-     * A change for whichever configuration is in force.
+     * Creates a change that applies to whichever configuration is current.
      *
      * @param steps at least one
      * @return the change
@@ -33,16 +33,16 @@ public record Change(long basis, List<Step> steps) {
         return new Change(0, List.of(steps));
     }
 
-    /** One member's part in a change. */
+    /** The part of a membership change that concerns one member. */
     public sealed interface Step {
         /** @return the member's store id */
         long storeId();
 
         /**
-         * What becomes of the member, as if all others had already caught up.
+         * Returns the member as this step leaves it in the planned configuration.
          *
-         * @param there the member now; null only for {@link Add}
-         * @return the member in the planned configuration; null if it leaves at once
+         * @param there the member in the current configuration; null only for {@link Add}
+         * @return the member in the planned configuration; null if the member is removed at once
          */
         @Nullable
         Member plan(@Nullable Member there);
@@ -69,9 +69,9 @@ public record Change(long basis, List<Step> steps) {
     }
 
     /**
-     * Removes a member. If a planned change was waiting for it, that change is abandoned.
+     * Removes a member. If a planned change was waiting for this member to catch up, that change is abandoned.
      *
-     * @param storeId the member
+     * @param storeId the member's store id
      */
     public record Remove(long storeId) implements Step {
         @Override
@@ -84,9 +84,9 @@ public record Change(long basis, List<Step> steps) {
     }
 
     /**
-     * Makes a learner a voter, once it has caught up.
+     * Promotes a learner to a voter, once the learner has caught up.
      *
-     * @param storeId the member
+     * @param storeId the member's store id
      */
     public record Promote(long storeId) implements Step {
         @Override
@@ -100,9 +100,9 @@ public record Change(long basis, List<Step> steps) {
     }
 
     /**
-     * Makes a voter a learner.
+     * Demotes a voter to a learner.
      *
-     * @param storeId the member
+     * @param storeId the member's store id
      */
     public record Demote(long storeId) implements Step {
         @Override
@@ -116,11 +116,11 @@ public record Change(long basis, List<Step> steps) {
     }
 
     /**
-     * Says where a member is and what it understands.
+     * Updates a member's address and the versions that it supports.
      *
-     * @param storeId the member
+     * @param storeId the member's store id
      * @param address host:port
-     * @param versions what it understands
+     * @param versions the versions that the member supports
      */
     public record Update(long storeId, String address, Versions versions) implements Step {
         @Override

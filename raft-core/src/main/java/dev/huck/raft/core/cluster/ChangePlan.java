@@ -6,17 +6,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configuration that a change leads to. Pure.
+ * The configuration that results from a membership change, or the reason why the change is refused. Computing a plan
+ * has no side effects.
  *
- * @param next the configuration to append, not yet at an index; the one in force if there is nothing to do
- * @param refused why nothing is to be appended; null if it is not refused
+ * @param next the configuration to append, without a log index yet; the current configuration if there is nothing to do
+ * @param refused why the change is refused; null if it is accepted
  */
 public record ChangePlan(Configuration next, @Nullable Rejection refused) {
 
     /**
-     * Works out a change, as if nothing in the configuration were still under way.
+     * Computes the plan for a change, without checking whether the current configuration is committed or joint.
      *
-     * @param current the configuration in force
+     * @param current the current configuration
      * @param change what to change
      * @return the plan
      */
@@ -38,7 +39,8 @@ public record ChangePlan(Configuration next, @Nullable Rejection refused) {
             return new ChangePlan(current, null);
         }
         if (current.isPlanned() && abandons(current, change)) {
-            // Members that were to leave stay, so that voters are left even if the plan would have replaced them all.
+            // Members that the abandoned plan would have removed stay, so that voters remain even if the plan would
+            // have replaced them all.
             return new ChangePlan(changed.abandoned(), null);
         }
         Rejection wrong = check(current, changed);
@@ -88,7 +90,8 @@ public record ChangePlan(Configuration next, @Nullable Rejection refused) {
     }
 
     /**
-     * Whether it only updates where members are. A member that is awaited sends such an update by asking to join again.
+     * Whether the change only updates addresses and versions of existing members. A member that a planned change is
+     * waiting for sends such an update by asking to join again.
      */
     private static boolean isUpdate(Configuration current, Change change) {
         return change.steps().stream()
@@ -96,7 +99,7 @@ public record ChangePlan(Configuration next, @Nullable Rejection refused) {
                         || (step instanceof Change.Add && current.member(step.storeId()) != null));
     }
 
-    /** Whether all it does is give up members that a planned change is waiting for. */
+    /** Whether the change only removes or demotes members that a planned change is waiting for. */
     private static boolean abandons(Configuration current, Change change) {
         for (Change.Step step : change.steps()) {
             Member there = current.member(step.storeId());
@@ -108,7 +111,10 @@ public record ChangePlan(Configuration next, @Nullable Rejection refused) {
         return true;
     }
 
-    /** A step waits for others only if other steps are part of the change and somebody has to catch up. */
+    /**
+     * Begins the change at once if no member has to catch up. A single new voter joins on its own; otherwise the change
+     * stays planned until all new voters have caught up.
+     */
     private static Configuration settle(Configuration changed) {
         List<Member> awaited = changed.members().stream()
                 .filter(member -> member.part() == Part.AWAITED)

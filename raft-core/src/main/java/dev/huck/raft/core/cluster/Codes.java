@@ -5,17 +5,17 @@ import dev.huck.raft.core.cluster.Member.Part;
 import java.util.List;
 
 /**
- * The numbers that stand for constants in files and messages: a constant's code is its place. So constants may be renamed
- * and reordered, but a code is never given to another one.
+ * Maps enum constants to the byte codes that represent them in files and messages: a constant's code is its position in
+ * a list. Constants may therefore be renamed and reordered in their enum, but a code is never reassigned.
  *
- * @param <T> what is coded
+ * @param <T> the type of the constants
  */
 public final class Codes<T> {
-    /** When an acknowledgement counts. */
+    /** The codes of the durability levels. */
     public static final Codes<Durability> DURABILITY =
             new Codes<>(List.of(Durability.LOW, Durability.MEDIUM, Durability.HIGH));
 
-    /** A member's part in the quorums. */
+    /** The codes of a member's voting status. */
     public static final Codes<Part> VOTING = new Codes<>(List.of(
             Part.LEARNER,
             Part.JOINING,
@@ -30,7 +30,7 @@ public final class Codes<T> {
     private final List<T> values;
 
     /**
-     * Codes from 0 on.
+     * Assigns codes to the constants, starting with 0.
      *
      * @param values in the order of their codes
      */
@@ -39,9 +39,9 @@ public final class Codes<T> {
     }
 
     /**
-     * The code of a constant.
+     * Returns the byte code that represents a constant.
      *
-     * @param value one that has a code
+     * @param value a constant that has a code
      * @return the code
      */
     public byte of(T value) {
@@ -49,11 +49,11 @@ public final class Codes<T> {
     }
 
     /**
-     * The constant with a code.
+     * Returns the constant that a byte code represents.
      *
-     * @param code any
+     * @param code any byte
      * @return the constant
-     * @throws IllegalArgumentException when no constant has it
+     * @throws IllegalArgumentException when no constant has this code
      */
     public T value(byte code) {
         if (code < 0 || code >= values.size()) {

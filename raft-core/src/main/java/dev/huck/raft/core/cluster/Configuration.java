@@ -13,19 +13,19 @@ import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of the cluster and what they have agreed on (Raft §6; dissertation §4.3). It is joint when some member is
- * incoming, outgoing or demoted: then every quorum needs a majority of the old voters and one of the new. A change that
- * has to wait for newcomers is recorded here as a plan, so that whichever node leads when they have caught up can carry
- * it out.
+ * The members of the cluster and the cluster-wide settings (Raft §6; dissertation §4.3). A configuration is joint when
+ * some member is incoming, outgoing or demoted: then every quorum needs a majority of the old voters and a majority of
+ * the new voters. A change that has to wait for new members is recorded here as a plan, so that whichever node leads
+ * when those members have caught up can carry it out.
  *
- * @param index the log entry that carries it; 0 for none
+ * @param index index of the log entry that contains the configuration; 0 for none
  * @param members in ascending order of store id
  * @param settings what all members must agree on
- * @param machine the version of the machine's commands that is in use from here on: raised, never lowered, once all
- *     members     understand a newer one
+ * @param machine the version of the state machine's commands that is in use from this entry on: raised once all members
+ *     support a newer version, and never lowered
  */
 public record Configuration(long index, List<Member> members, Settings settings, int machine) {
-    /** No members: what a node has before it belongs to a cluster. */
+    /** The configuration without members, which a node has before it belongs to a cluster. */
     public static final Configuration EMPTY = new Configuration(0, List.of(), Settings.DEFAULT);
 
     /**
@@ -34,8 +34,8 @@ public record Configuration(long index, List<Member> members, Settings settings,
      * @param durability when a write counts as durable on a member
      * @param heartbeatNanos how often a leader sends heartbeats
      * @param electionMinNanos shortest election timeout
-     * @param electionMaxNanos longest
-     * @param driftPermille how far clocks may drift apart, in thousandths: a lease is this much shorter
+     * @param electionMaxNanos longest election timeout
+     * @param driftPermille how far clocks may drift apart, in thousandths: a leader lease is shortened by this fraction
      * @param sessions bounds of the table of client sessions
      */
     public record Settings(
@@ -45,17 +45,20 @@ public record Configuration(long index, List<Member> members, Settings settings,
             long electionMaxNanos,
             int driftPermille,
             SessionBounds sessions) {
-        /** 100 ms; 600 to 1,200 ms; a tenth. */
+        /**
+         * Durability {@code HIGH}, a heartbeat every 100 ms, election timeouts of 600 to 1,200 ms, and a clock drift of
+         * 10 %.
+         */
         public static final Settings DEFAULT =
                 new Settings(Durability.HIGH, 100_000_000L, 600_000_000L, 1_200_000_000L, 100, SessionBounds.DEFAULT);
 
         /**
-         * With the default bounds for client sessions.
+         * Creates settings with the default limits for client sessions.
          *
          * @param durability when a write counts as durable on a member
          * @param heartbeatNanos how often a leader sends heartbeats
          * @param electionMinNanos shortest election timeout
-         * @param electionMaxNanos longest
+         * @param electionMaxNanos longest election timeout
          * @param driftPermille how far clocks may drift apart, in thousandths
          */
         public Settings(
@@ -81,7 +84,7 @@ public record Configuration(long index, List<Member> members, Settings settings,
     }
 
     /**
-     * A configuration with version 1 of the machine's commands.
+     * Creates a configuration that uses version 1 of the state machine's commands.
      *
      * @param index the log entry that carries it
      * @param members in any order
@@ -92,13 +95,13 @@ public record Configuration(long index, List<Member> members, Settings settings,
     }
 
     /**
-     * The member with this store.
+     * Returns the member with the given store id.
      *
-     * @param storeId the store
+     * @param storeId the node's store id
      * @return the member, or null
      */
     public @Nullable Member member(long storeId) {
-        for (int i = 0; i < members.size(); i++) { // Called all the time, so without an iterator.
+        for (int i = 0; i < members.size(); i++) { // This method is called very often, so the loop avoids allocating an iterator.
             Member member = members.get(i);
             if (member.storeId() == storeId) {
                 return member;
@@ -107,7 +110,10 @@ public record Configuration(long index, List<Member> members, Settings settings,
         return null;
     }
 
-    /** @return whether two quorums are needed */
+    /**
+     * @return whether this is a joint configuration, in which a quorum needs majorities of both the old and the new
+     *     voters
+     */
     public boolean isJoint() {
         for (int i = 0; i < members.size(); i++) {
             Member member = members.get(i);
@@ -118,9 +124,11 @@ public record Configuration(long index, List<Member> members, Settings settings,
         return false;
     }
 
-    /** @return whether a change waits for members that have not caught up */
+    /**
+     * @return whether a membership change is waiting for members that have not caught up
+     */
     public boolean isPlanned() {
-        for (Member member : members) { // A leader asks this in every turn.
+        for (Member member : members) { // A leader calls this method in every event-loop iteration.
             Part part = member.part();
             if (part == Part.AWAITED || part == Part.LEAVING || part == Part.RETREATING) {
                 return true;
@@ -139,10 +147,10 @@ public record Configuration(long index, List<Member> members, Settings settings,
     }
 
     /**
-     * The same with the newest version of the machine's commands that all members understand, if that is newer than the
-     * one in use.
+     * Returns this configuration with the newest version of the state machine's commands that all members support, if
+     * that version is newer than the one in use.
      *
-     * @return the configuration, not yet at an index; this one if there is nothing to raise
+     * @return the configuration, without a log index yet; this configuration if the version can't be raised
      */
     public Configuration raised() {
         int newest = Integer.MAX_VALUE;
@@ -153,10 +161,11 @@ public record Configuration(long index, List<Member> members, Settings settings,
     }
 
     /**
-     * Whether all members still understand each other, and the commands in use, if one joins.
+     * Whether all members share a protocol version, and a joining member supports the version of the state machine's
+     * commands that is in use.
      *
      * @param joining the new member; the others were checked when they joined
-     * @return true if it does
+     * @return true if the new member is compatible
      */
     boolean isUnderstoodBy(Member joining) {
         int protocol = protocol();
@@ -166,9 +175,9 @@ public record Configuration(long index, List<Member> members, Settings settings,
     }
 
     /**
-     * Whether this store votes, in the old quorum or the new one.
+     * Whether the node with this store id is a voter, in the old or in the new quorum.
      *
-     * @param storeId the store
+     * @param storeId the node's store id
      * @return true for a voter of any kind
      */
     public boolean isVoter(long storeId) {
@@ -177,9 +186,9 @@ public record Configuration(long index, List<Member> members, Settings settings,
     }
 
     /**
-     * Whether this store is the only voter there is.
+     * Whether the node with this store id is the cluster's only voter.
      *
-     * @param storeId the store
+     * @param storeId the node's store id
      * @return true if no other member is in any quorum
      */
     public boolean isSoleVoter(long storeId) {
@@ -199,7 +208,7 @@ public record Configuration(long index, List<Member> members, Settings settings,
      * Whether a set of stores is a quorum: a majority of the new voters and, if joint, of the old ones too.
      *
      * @param in tells which stores are in the set
-     * @return true if it is; false if there are no voters
+     * @return true if the set is a quorum; false if there are no voters
      */
     public boolean isQuorum(LongPredicate in) {
         int news = 0;
@@ -221,9 +230,9 @@ public record Configuration(long index, List<Member> members, Settings settings,
     }
 
     /**
-     * The greatest value that a quorum has reached.
+     * Returns the greatest value, such as a match index, that a quorum of the voters has reached.
      *
-     * @param value what each voter has reached
+     * @param value maps a voter's store id to the value that the voter has reached
      * @return the value; {@link Long#MIN_VALUE} if there are no voters
      */
     public long quorumValue(LongUnaryOperator value) {
@@ -255,7 +264,7 @@ public record Configuration(long index, List<Member> members, Settings settings,
     }
 
     /**
-     * The same membership carried by another entry.
+     * Returns a copy of this configuration with another log index.
      *
      * @param at the entry's index
      * @return the configuration
@@ -265,9 +274,10 @@ public record Configuration(long index, List<Member> members, Settings settings,
     }
 
     /**
-     * The configuration after a joint one: incoming members are voters, demoted ones learners, outgoing ones gone.
+     * Returns the configuration that follows a joint one: incoming members become voters, demoted members become
+     * learners, and outgoing members are removed.
      *
-     * @return the configuration, not yet at an index
+     * @return the configuration, without a log index yet
      */
     public Configuration afterJoint() {
         return map(voting -> switch (voting) {
@@ -279,9 +289,9 @@ public record Configuration(long index, List<Member> members, Settings settings,
     }
 
     /**
-     * The joint configuration that starts a planned change.
+     * Returns the joint configuration that starts a planned change.
      *
-     * @return the configuration, not yet at an index
+     * @return the configuration, without a log index yet
      */
     public Configuration begun() {
         return map(voting -> switch (voting) {
@@ -293,10 +303,10 @@ public record Configuration(long index, List<Member> members, Settings settings,
     }
 
     /**
-     * The same without its plan: members that were to leave or be demoted stay voters, those that were awaited stay
-     * learners.
+     * Returns this configuration without its planned change: members that were to be removed or demoted stay voters,
+     * and members that the plan was waiting for stay learners.
      *
-     * @return the configuration, not yet at an index
+     * @return the configuration, without a log index yet
      */
     Configuration abandoned() {
         return map(voting -> switch (voting) {
@@ -318,10 +328,10 @@ public record Configuration(long index, List<Member> members, Settings settings,
     }
 
     /**
-     * The same with one member added, or another in its place.
+     * Returns this configuration with a member added, replacing any member with the same store id.
      *
      * @param member the member
-     * @return the configuration, not yet at an index
+     * @return the configuration, without a log index yet
      */
     public Configuration with(Member member) {
         List<Member> changed = new ArrayList<>(without(member.storeId()).members);
@@ -330,10 +340,10 @@ public record Configuration(long index, List<Member> members, Settings settings,
     }
 
     /**
-     * The same without one member.
+     * Returns this configuration without the given member.
      *
-     * @param storeId the member
-     * @return the configuration, not yet at an index
+     * @param storeId the member's store id
+     * @return the configuration, without a log index yet
      */
     public Configuration without(long storeId) {
         return new Configuration(
@@ -341,7 +351,7 @@ public record Configuration(long index, List<Member> members, Settings settings,
     }
 
     /**
-     * The configuration as users see it.
+     * Converts the configuration to its description in the public API.
      *
      * @param commitIndex the last entry that is known to be committed
      * @return the description

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Configurations as bytes: in log entries and in the headers of snapshots. Numbers are big-endian. */
+/** Encodes and decodes configurations for log entries and snapshot headers. Numbers are big-endian. */
 public final class ConfigurationCodec {
     private static final byte FORMAT = 1;
 
@@ -19,7 +19,7 @@ public final class ConfigurationCodec {
      * Writes a configuration.
      *
      * @param configuration the configuration
-     * @return its index and content
+     * @return the encoded index and content of the configuration
      */
     public static byte[] encode(Configuration configuration) {
         int length = 1 + 8 + 1 + 3 * 8 + 4 + SessionBounds.BYTES + 4 + 4;
@@ -51,9 +51,9 @@ public final class ConfigurationCodec {
     }
 
     /**
-     * Reads what {@link #encode} wrote.
+     * Decodes a configuration that {@link #encode} wrote.
      *
-     * @param in left after the configuration
+     * @param in the bytes; positioned after the configuration on return
      * @return the configuration
      * @throws IllegalArgumentException when the bytes are not a configuration
      */

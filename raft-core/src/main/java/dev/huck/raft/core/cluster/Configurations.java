@@ -4,14 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The configurations in the log, and the one before them. A configuration is in force as soon as it is appended, and rolled
- * back when its entry is truncated.
+ * The configurations in the log, and the configuration before the log's first entry. A configuration takes effect as
+ * soon as it is appended, and is rolled back when its entry is truncated.
  */
 public final class Configurations {
     private final List<Configuration> history = new ArrayList<>();
 
     /**
-     * A history without entries.
+     * Creates the history of a log that has no configuration entries.
      *
      * @param first the configuration before the log's first entry
      */
@@ -19,17 +19,19 @@ public final class Configurations {
         history.add(first);
     }
 
-    /** @return the configuration in force */
+    /**
+     * @return the current configuration
+     */
     public Configuration current() {
         return history.get(history.size() - 1);
     }
 
     /**
-     * Whether a store may be needed to elect a leader: it votes, or it did until an entry that is not known to be
-     * committed (dissertation §4.2.2). It may be the only one that has that entry, and then the remaining voters can't
-     * elect anybody without it.
+     * Whether a node may stand for election: it is a voter, or it was one until a configuration entry that is not known
+     * to be committed (dissertation §4.2.2). Such a node may be the only one that has that entry, and then the
+     * remaining voters can't elect a leader without it.
      *
-     * @param storeId the store
+     * @param storeId the node's store id
      * @param commit the last entry that is known to be committed
      * @return true if it may campaign
      */
@@ -38,19 +40,19 @@ public final class Configurations {
         if (current.isVoter(storeId)) {
             return true;
         }
-        // The one before the last is committed, or else the last would not have been proposed.
+        // The second-to-last configuration is committed, or else the last one would not have been proposed.
         return current.index() > commit
                 && history.size() > 1
                 && history.get(history.size() - 2).isVoter(storeId);
     }
 
     /**
-     * Whether a store was a member and is certainly not one any more. A store that the log never names may only not have got
-     * that far.
+     * Whether a node was a member and has certainly been removed. A node that appears in none of these configurations
+     * does not count as removed: the log may not have reached the entry that adds it.
      *
-     * @param storeId the store
+     * @param storeId the node's store id
      * @param commit the last entry that is known to be committed
-     * @return true if that is certain
+     * @return true if the removal is committed
      */
     public boolean wasRemoved(long storeId, long commit) {
         return current().index() <= commit
@@ -68,7 +70,7 @@ public final class Configurations {
     }
 
     /**
-     * Forgets the configurations of entries that are cut off at the end.
+     * Forgets the configurations of entries that are truncated from the end of the log.
      *
      * @param from the first of these entries
      */
@@ -79,7 +81,8 @@ public final class Configurations {
     }
 
     /**
-     * Forgets what was in force before an entry, as the log is compacted.
+     * Forgets the configurations that were superseded at or before an entry, when the log is compacted through that
+     * entry.
      *
      * @param through the last entry that is dropped
      */
@@ -90,9 +93,9 @@ public final class Configurations {
     }
 
     /**
-     * Starts again, as the log does.
+     * Replaces the history by a snapshot's configuration, when the log is reset to that snapshot.
      *
-     * @param configuration the snapshot's
+     * @param configuration the snapshot's configuration
      */
     public void reset(Configuration configuration) {
         history.clear();

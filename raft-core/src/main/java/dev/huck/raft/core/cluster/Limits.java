@@ -1,17 +1,17 @@
 package dev.huck.raft.core.cluster;
 
 /**
- * Bounds of the core, in bytes unless stated otherwise.
+ * Size limits of the consensus core, in bytes unless stated otherwise.
  *
- * @param appendBytes payload of one {@code Message.Append}; a single larger entry still travels
+ * @param appendBytes maximum payload of one {@code RaftMessage.Append}; a single larger entry is still sent
  * @param windowBytes payload in flight to one peer
  * @param windowMessages messages in flight to one peer
- * @param cacheBytes recent entries kept in memory; entries that are not yet durable are kept even beyond it
- * @param applyBytes payload handed to the machine and not yet applied
- * @param budgetBytes payload proposed on this node and not yet applied, before more is rejected
+ * @param cacheBytes recent entries kept in memory; entries that are not yet durable are kept even beyond this limit
+ * @param applyBytes payload passed to the state machine and not yet applied
+ * @param budgetBytes payload proposed on this node and not yet applied, beyond which further proposals are rejected
  * @param snapshotEveryBytes applied payload after which a snapshot is taken
  * @param logTailBytes log kept before a snapshot's position, for peers that lag
- * @param chunkBytes of a snapshot in one {@code Message.InstallSnapshot}
+ * @param chunkBytes size of the snapshot chunk in one {@code RaftMessage.InstallSnapshot}
  */
 public record Limits(
         int appendBytes,
@@ -23,13 +23,19 @@ public record Limits(
         long snapshotEveryBytes,
         long logTailBytes,
         int chunkBytes) {
-    /** For production, with the options' defaults. */
+    /** The limits used in production when the options have their default values. */
     public static final Limits DEFAULT =
             new Limits(1 << 20, 8 << 20, 256, 32 << 20, 8 << 20, 256L << 20, 64L << 20, 16L << 20, 256 << 10);
 
-    /** 8 MB a second: a disk, a way or a machine that is slower than this with what is large is as good as none. */
+    /**
+     * Corresponds to 8 MB a second. A disk, network link or state machine that handles large payloads more slowly than
+     * this is treated as failed.
+     */
     private static final long NANOS_A_BYTE = 125;
-    /** Memory for a message beside its payload: its frame's header, with addresses, and the objects that hold it. */
+    /**
+     * Memory that a message takes in addition to its payload: the frame header with its addresses, and the Java
+     * objects.
+     */
     private static final long MESSAGE_BYTES = 512;
 
     /** @return bytes of memory that all messages of a full window take at the receiver */
@@ -38,20 +44,20 @@ public record Limits(
     }
 
     /**
-     * How much longer than others something may take because it is larger than a message should be, before it is taken for
-     * lost or stuck.
+     * Returns how much a timeout is extended for a payload that is larger than a normal append message, before the
+     * operation counts as lost or stuck.
      *
-     * @param bytes its payload
-     * @return nanoseconds; 0 for what is of ordinary size
+     * @param bytes the size of the payload
+     * @return nanoseconds; 0 for a payload of normal size
      */
     public long patienceFor(long bytes) {
         return Math.max(0, bytes - appendBytes) * NANOS_A_BYTE;
     }
 
     /**
-     * The same with what a user may choose.
+     * Returns a copy in which the limits that a user can configure are replaced.
      *
-     * @param budget {@link #budgetBytes}, and the most for {@link #cacheBytes}
+     * @param budget {@link #budgetBytes}, and the upper bound for {@link #cacheBytes}
      * @param snapshotEvery {@link #snapshotEveryBytes}
      * @param logTail {@link #logTailBytes}
      * @return the limits

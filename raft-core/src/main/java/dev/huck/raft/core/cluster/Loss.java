@@ -1,14 +1,14 @@
 package dev.huck.raft.core.cluster;
 
 /**
- * Why a node may have forgotten what it acknowledged before its start. As long as it may have, it is
- * <em>recovering</em>.
+ * The reason why a node may have lost entries that it acknowledged before it restarted. Until the node has those
+ * entries again, it is <em>recovering</em>.
  */
 public enum Loss {
-    /** It has forgotten nothing. */
+    /** The node has lost no acknowledged entries. */
     NONE,
-    /** Power was lost, or a write failed, before everything that it had acknowledged was synced. */
+    /** Power was lost, or a write failed, before all entries that the node had acknowledged were synced. */
     POWER,
-    /** Its log is damaged or missing although it was synced: nobody can tell what else is gone. */
+    /** The node's log is damaged or missing although it was synced, so the extent of the loss is unknown. */
     CORRUPTION
 }

@@ -10,62 +10,78 @@ import java.util.OptionalLong;
  *
  * @param storeId random id of the data directory; never 0
  * @param nodeId the node's name
- * @param address host:port at which it is reached
- * @param part its part in elections and commits
- * @param versions what it understands
+ * @param address host:port at which the member is reached
+ * @param part whether and how the member counts in elections and commits
+ * @param versions the versions that the member supports
  */
 public record Member(long storeId, String nodeId, String address, Part part, Versions versions) {
 
-    /** A member's part in the quorums of a configuration; in a joint one there are two. */
+    /**
+     * Whether a member counts in the quorums of a configuration. A joint configuration has two quorums, the old and the
+     * new.
+     */
     public enum Part {
-        /** In no quorum, and not to be promoted automatically. */
+        /** The member is in no quorum, and is not promoted automatically. */
         LEARNER,
-        /** In no quorum yet; the leader promotes it when it has caught up. */
+        /** The member is in no quorum yet; the leader promotes it when it has caught up. */
         JOINING,
-        /** In the quorum, in both of a joint configuration. */
+        /** The member is in the quorum, and in both quorums of a joint configuration. */
         VOTER,
-        /** In the new quorum of a joint configuration only. */
+        /** The member is only in the new quorum of a joint configuration. */
         INCOMING,
-        /** In the old quorum of a joint configuration only; leaves as a member when that ends. */
+        /**
+         * The member is only in the old quorum of a joint configuration, and is removed when the joint configuration
+         * ends.
+         */
         OUTGOING,
-        /** In the old quorum of a joint configuration only; a learner when that ends. */
+        /**
+         * The member is only in the old quorum of a joint configuration, and becomes a learner when the joint
+         * configuration ends.
+         */
         DEMOTED,
-        /** In no quorum yet; part of a planned change that begins when all such members have caught up. */
+        /**
+         * The member is in no quorum yet; it belongs to a planned change that begins when all such members have caught
+         * up.
+         */
         AWAITED,
-        /** In the quorum until the planned change begins; then outgoing. */
+        /** The member is in the quorum until the planned change begins, and then becomes {@code OUTGOING}. */
         LEAVING,
-        /** In the quorum until the planned change begins; then demoted. */
+        /** The member is in the quorum until the planned change begins, and then becomes {@code DEMOTED}. */
         RETREATING;
 
-        /** @return whether it counts in both the old and the new quorum, as if nothing were changing */
+        /**
+         * @return whether a member with this status counts in both the old and the new quorum
+         */
         boolean isFull() {
             return this == VOTER || this == LEAVING || this == RETREATING;
         }
     }
 
     /**
-     * Ranges of versions, so that a leader sends only what all members understand.
+     * The protocol and state machine versions that a member supports, so that a leader sends only messages and commands
+     * that all members understand.
      *
      * @param protocolMin oldest version of the peer protocol
-     * @param protocolMax newest
-     * @param machineMin oldest version of the machine's commands and snapshots
-     * @param machineMax newest
+     * @param protocolMax newest version of the peer protocol
+     * @param machineMin oldest version of the state machine's commands and snapshots
+     * @param machineMax newest version of the state machine's commands and snapshots
      */
     public record Versions(int protocolMin, int protocolMax, int machineMin, int machineMax) {
         /**
-         * Version 2 of the protocol says how far a node's machine has come (see {@code Message.Applied}), and knows of
-         * members that are let in again with an empty directory. Version 3 reads compressed entries.
+         * Version 2 of the peer protocol reports the applied index of a node's state machine (see
+         * {@code RaftMessage.Applied}), and can readmit members that return with an empty directory. Version 3 adds
+         * compressed entries.
          */
         public static final int NEWEST_PROTOCOL = 3;
 
-        /** What this build understands, with a machine that says nothing of versions. */
+        /** The versions that this build supports, for a state machine that declares no versions of its own. */
         public static final Versions CURRENT = new Versions(1, NEWEST_PROTOCOL, 1, 1);
 
         /**
-         * The versions that a node understands, whichever are in use.
+         * Returns the versions that a node supports, regardless of the versions in use.
          *
          * @param protocolMax newest protocol version that it may announce; 0 for the newest that this build knows
-         * @param machine the machine's versions
+         * @param machine the state machine's versions
          * @return the versions
          */
         public static Versions of(int protocolMax, VersionRange machine) {
@@ -73,12 +89,12 @@ public record Member(long storeId, String nodeId, String address, Part part, Ver
         }
 
         /**
-         * The versions that a node understands.
+         * Returns the versions that a node announces to the cluster.
          *
          * @param protocolMax newest protocol version that it may announce; 0 for the newest that this build knows
-         * @param machine the machine's versions
-         * @param inUse the version of the machine's commands in use. A node that keeps to an older protocol may have to return
-         *     to an older build, so it does not let that version rise either
+         * @param machine the state machine's versions
+         * @param inUse the version of the state machine's commands in use. A node that is restricted to an older
+         *     protocol may have to be downgraded to an older build, so it keeps this version from rising too
          * @return the versions
          */
         public static Versions of(int protocolMax, VersionRange machine, int inUse) {
@@ -91,7 +107,7 @@ public record Member(long storeId, String nodeId, String address, Part part, Ver
         }
     }
 
-    /** Checks the identity. */
+    /** Checks that the member has a store id, a node id and an address. */
     public Member {
         if (storeId == 0 || nodeId.isEmpty() || address.isEmpty()) {
             throw new IllegalArgumentException("a member needs a store id, a node id and an address");
@@ -99,7 +115,7 @@ public record Member(long storeId, String nodeId, String address, Part part, Ver
     }
 
     /**
-     * Whether it counts in the new quorum, which is, or will become, the only one.
+     * Whether the member counts in the new quorum, which is the only quorum outside a joint configuration.
      *
      * @return true for a voter, including an incoming one
      */
@@ -108,7 +124,7 @@ public record Member(long storeId, String nodeId, String address, Part part, Ver
     }
 
     /**
-     * Whether it counts in the old quorum, which was the only one before a joint configuration.
+     * Whether the member counts in the old quorum, which was the only quorum before the joint configuration began.
      *
      * @return true for a voter, including one that is outgoing or demoted
      */
@@ -117,9 +133,9 @@ public record Member(long storeId, String nodeId, String address, Part part, Ver
     }
 
     /**
-     * The same member with another part in the quorums.
+     * Returns a copy of this member with another voting status.
      *
-     * @param part the part
+     * @param part the new voting status
      * @return the member
      */
     public Member as(Part part) {
@@ -127,10 +143,10 @@ public record Member(long storeId, String nodeId, String address, Part part, Ver
     }
 
     /**
-     * The same member at another address, or running another build.
+     * Returns a copy of this member with another address and other supported versions.
      *
      * @param newAddress host:port
-     * @param newVersions what it understands now
+     * @param newVersions the versions that the member supports now
      * @return the member
      */
     public Member at(String newAddress, Versions newVersions) {
@@ -138,9 +154,9 @@ public record Member(long storeId, String nodeId, String address, Part part, Ver
     }
 
     /**
-     * The member as users see it.
+     * Converts the member to its description in the public API.
      *
-     * @param appliedIndex the last entry that its machine has applied, if that is known
+     * @param appliedIndex the last entry that its state machine has applied, if that is known
      * @return the description
      */
     public MemberInfo describe(OptionalLong appliedIndex) {

@@ -1,27 +1,30 @@
 package dev.huck.raft.core.cluster;
 
-/** Why the core rejected something. Unless stated otherwise, it was never proposed and never will be. */
+/**
+ * Why the consensus core rejected a request. Unless stated otherwise, the request was never appended to the log and
+ * never will be.
+ */
 public enum Rejection {
-    /** This node does not lead. */
+    /** This node is not the leader. */
     NOT_LEADER,
     /** Too many bytes are proposed and not yet committed and applied. */
     BUSY,
-    /** Leadership is being handed over. */
+    /** A leadership transfer is in progress. */
     TRANSFERRING,
-    /** Another change of membership is under way, or the leader's first entry is not committed yet. */
+    /** Another change of membership is in progress, or the leader's first entry is not committed yet. */
     CHANGE_IN_PROGRESS,
     /** The member does not exist. */
     UNKNOWN_MEMBER,
-    /** It would leave the cluster without a voter. */
+    /** The membership change would leave the cluster without a voter. */
     LAST_VOTER,
-    /** The change was made for another configuration than the one in force. */
+    /** The membership change was made for a configuration other than the current one. */
     CONFIGURATION_CHANGED,
     /** Another member has that node id or address. */
     NAME_TAKEN,
-    /** A newcomer does not understand the versions in use, or the members do not understand its versions. */
+    /** The new member does not support the versions in use, or the existing members do not support its versions. */
     INCOMPATIBLE,
-    /** The change had begun, and a later one undid it. */
+    /** The membership change had begun, and a later change undid it. */
     SUPERSEDED,
-    /** Without voters that are recovering or silent, the new voters would have no quorum. */
+    /** The new configuration would have no quorum without voters that are recovering or not responding. */
     UNFIT_VOTERS
 }

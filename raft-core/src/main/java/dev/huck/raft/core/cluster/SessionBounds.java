@@ -3,18 +3,18 @@ package dev.huck.raft.core.cluster;
 import java.nio.ByteBuffer;
 
 /**
- * Bounds of the table of client sessions. They decide what is executed, so they belong to the cluster and are part of
- * its configuration: with different bounds, nodes would diverge.
+ * Limits of the table of client sessions. The limits decide which commands are executed, so they are part of the
+ * cluster's configuration: nodes with different limits would diverge.
  *
  * @param expiryNanos how long a session lives without a command, in replicated time
- * @param most the most sessions there may be; one more evicts the session that has been idle the longest
+ * @param most the maximum number of sessions; opening one more evicts the session that has been idle the longest
  * @param replyBytes how many bytes of replies a session may leave unacknowledged before its commands are refused; a
  *     reply that is longer than this is sent once and not kept
- * @param totalBytes the most bytes that all sessions together may take, before those that have been idle the longest
- *     are evicted
+ * @param totalBytes the maximum size of all sessions together, beyond which the sessions that have been idle the
+ *     longest are evicted
  */
 public record SessionBounds(long expiryNanos, int most, int replyBytes, long totalBytes) {
-    /** An hour; 10,000 sessions; 256 KiB; 64 MiB. */
+    /** Sessions expire after an hour; at most 10,000 sessions, 256 KiB of replies per session, and 64 MiB in total. */
     public static final SessionBounds DEFAULT = new SessionBounds(3_600_000_000_000L, 10_000, 256 << 10, 64L << 20);
 
     static final int BYTES = 8 + 4 + 4 + 8;

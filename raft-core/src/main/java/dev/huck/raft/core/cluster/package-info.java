@@ -1,2 +1,2 @@
-/** The members of the cluster, and what they have agreed on. Data that every other package may use. */
+/** The cluster's members, configurations and settings: data types that every other package may use. */
 package dev.huck.raft.core.cluster;

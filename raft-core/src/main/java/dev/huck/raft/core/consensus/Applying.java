@@ -7,17 +7,20 @@ import java.util.ArrayDeque;
 import java.util.List;
 
 /**
- * Feeds committed entries to the machine, in order and within a window, and decides when to take snapshots and compact
- * the log.
+ * Passes committed entries to the state machine, in order and within a flow-control window, and decides when to take
+ * snapshots and compact the log.
  */
 final class Applying {
-    /** How much log is kept for peers that lag but make progress, in multiples of the log between two snapshots. */
+    /**
+     * The maximum amount of log kept for peers that lag but make progress, in multiples of the log written between two
+     * snapshots.
+     */
     private static final long KEPT_FOR_PEERS = 8;
 
     private final Raft raft;
     private final ArrayDeque<long[]> inflight = new ArrayDeque<>();
     private long inflightBytes;
-    /** When the machine last made progress, or was given work after having none. */
+    /** When the state machine last applied an entry, or was given entries after being idle. */
     private long movedAt;
 
     private long handed;
@@ -25,16 +28,16 @@ final class Applying {
     private long reading;
     private LogPosition snapshot;
     /**
-     * The snapshot before the newest. The log still reaches back to it, so it can be used if the newest turns out to be
-     * damaged.
+     * The second-newest snapshot. The log still reaches back to it, so it can be used if the newest snapshot turns out
+     * to be damaged.
      */
     private LogPosition fallback = LogPosition.START;
 
     private long bytesSinceSnapshot;
     private boolean takingSnapshot;
-    /** Whether the machine's state is suspect. */
+    /** Whether the state machine's state may be wrong, so that it has to be rebuilt. */
     private boolean distrusted;
-    /** What the machine was last told to restore. */
+    /** The index of the snapshot that the state machine was last asked to restore. */
     private long restoring;
 
     Applying(Raft raft, LogPosition snapshot) {
@@ -44,7 +47,7 @@ final class Applying {
         this.applied = snapshot.index();
     }
 
-    /** How far the machine has come, to report to other nodes. No digest of its history is kept yet. */
+    /** Returns the applied index, to report to other nodes. The digest in the report is always 0. */
     Message.Applied digest() {
         return new Message.Applied(applied, 0);
     }
@@ -53,27 +56,27 @@ final class Applying {
         return applied;
     }
 
-    /** Since when the machine has had something to apply and applied nothing; {@code now} if it is idle. */
+    /** Since when the state machine has had entries to apply without applying any; {@code now} if it is idle. */
     long waitingSince(long now) {
         return inflight.isEmpty() ? now : movedAt;
     }
 
-    /** Payload of the entries that it has had for that long. */
+    /** Payload bytes of the oldest batch of entries that the state machine has not finished applying. */
     long waitingBytes() {
         return inflight.isEmpty() ? 0 : inflight.getFirst()[1];
     }
 
-    /** Payload handed to the machine and not yet applied. */
+    /** Payload bytes passed to the state machine and not yet applied. */
     long inflightBytes() {
         return inflightBytes;
     }
 
-    /** The same, without the most recent batch. */
+    /** Payload bytes passed to the state machine and not yet applied, not counting the most recent batch. */
     long inflightBeforeLast() {
         return inflight.isEmpty() ? 0 : inflightBytes - inflight.getLast()[1];
     }
 
-    /** The same, recounted from what is there. */
+    /** Recomputes {@link #inflightBeforeLast} from the batches themselves instead of the running counter. */
     long inflightBeforeLastAnew() {
         long bytes = 0;
         for (long[] handedOver : inflight) {
@@ -103,7 +106,10 @@ final class Applying {
         }
     }
 
-    /** Takes log entries that were read from the store. Tokens above zero belong to this class. */
+    /**
+     * Handles entries that were read from the log store, and returns whether this class requested them, which a
+     * positive token shows.
+     */
     boolean read(Event.EntriesRead read) {
         if (read.token() <= 0) {
             return false;
@@ -144,13 +150,14 @@ final class Applying {
     }
 
     /**
-     * The machine was rebuilt from a snapshot of its own; or from one that a leader sent, as it was told to.
+     * Resumes applying after the state machine was rebuilt, either from this node's own snapshot or from a snapshot
+     * received from the leader.
      *
      * @throws Raft.SnapshotLost when the log does not have the entries after the snapshot any more
      */
     void rebuilt(long index, long told) {
         if (told < restoring) {
-            return; // The rebuild began before the machine was told of a newer snapshot, which it will take up next.
+            return; // The rebuild began before the state machine was asked to restore a newer snapshot, which it will do next.
         }
         if (index < raft.log.base().index()) {
             throw new Raft.SnapshotLost(index, raft.log.base().index());
@@ -159,7 +166,7 @@ final class Applying {
         restart(index);
     }
 
-    /** Nothing is applied until the machine has been rebuilt. */
+    /** Marks the state machine as suspect: no entry is applied until it has been rebuilt. */
     void distrust() {
         distrusted = true;
     }
@@ -168,7 +175,7 @@ final class Applying {
         return distrusted;
     }
 
-    /** The machine starts again from a snapshot. */
+    /** Resets the apply position to the index of the snapshot from which the state machine restarts. */
     private void restart(long index) {
         inflight.clear();
         inflightBytes = 0;
@@ -205,8 +212,9 @@ final class Applying {
     }
 
     /**
-     * Drops from the log only what two durable snapshots cover, so that either can be lost. Entries that a lagging peer
-     * still needs are also kept, up to a bound: otherwise it could never catch up with a busy cluster.
+     * Compacts only entries that two durable snapshots cover, so that either snapshot can be lost. Entries that a
+     * lagging peer still needs are also kept, up to a limit: otherwise the peer could never catch up with a busy
+     * cluster.
      */
     private void published(LogPosition position) {
         if (position.index() <= snapshot.index()) {

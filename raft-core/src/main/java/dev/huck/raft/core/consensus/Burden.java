@@ -3,12 +3,12 @@ package dev.huck.raft.core.consensus;
 import dev.huck.raft.api.spi.LogEntry;
 
 /**
- * The largest entry that this node has yet to apply. A process may freeze for a second or more while it allocates or
- * collects hundreds of megabytes. All nodes handle such an entry at about the same time, so a node that is busy with one
- * allows the others a longer silence.
+ * Extends the timeouts for other nodes while this node has a very large entry to apply. A process may freeze for a
+ * second or more while it allocates or collects hundreds of megabytes, and all nodes handle such an entry at about the
+ * same time.
  */
 final class Burden {
-    /** One pause may last for this fraction of the time that the whole entry may take. */
+    /** The grace period is the extra time allowed for the whole entry, divided by this number. */
     private static final int FRACTION = 8;
 
     private final Raft raft;
@@ -23,7 +23,7 @@ final class Burden {
 
     void appended(LogEntry entry) {
         long wanted = raft.limits.patienceFor(entry.cost()) / FRACTION;
-        boolean isLong = wanted > raft.settings().electionMinNanos() / 4; // Shorter pauses are part of every timeout.
+        boolean isLong = wanted > raft.settings().electionMinNanos() / 4; // Every timeout already allows for shorter pauses.
         if (isLong && wanted >= patience()) {
             index = entry.index();
             patience = wanted;
@@ -31,7 +31,10 @@ final class Burden {
         }
     }
 
-    /** Ends the allowance once the entry is applied or cut off, with some time for nodes that are a little slower. */
+    /**
+     * Ends the grace period once the large entry is applied or truncated, after one more election timeout for nodes
+     * that are a little slower.
+     */
     void update() {
         if (until == Long.MAX_VALUE && (raft.applying.applied() >= index || raft.log.lastIndex() < index)) {
             until = raft.now + raft.settings().electionMaxNanos();
@@ -43,7 +46,7 @@ final class Burden {
         return raft.now < until ? patience : 0;
     }
 
-    /** When another node has been silent for too long, given when that would usually be. */
+    /** Returns the given deadline for hearing from another node, extended by the current grace period. */
     long extended(long deadline) {
         return Math.min(deadline + patience, Math.max(deadline, until));
     }

@@ -8,7 +8,10 @@ import dev.huck.raft.core.message.Message.VoteReply;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Asks whether it could win (pre-vote), then for votes (Raft §5.2; dissertation §9.6). */
+/**
+ * The candidate role: first asks the voters whether this node could win an election (pre-vote), then requests their
+ * votes (Raft §5.2; dissertation §9.6).
+ */
 final class Candidate implements RoleState {
     private final Raft raft;
     private final boolean pre;
@@ -70,7 +73,10 @@ final class Candidate implements RoleState {
         }
     }
 
-    /** Its own vote counts like any other: once it is durable. */
+    /**
+     * Becomes leader if a quorum has voted for this node. The candidate's own vote counts only once it is durable, like
+     * any other vote.
+     */
     void checkQuorum() {
         if (pre) {
             return;

@@ -12,10 +12,13 @@ import dev.huck.raft.core.message.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the core wants done. The shell carries out effects in the order in which they come. */
+/**
+ * An output of the consensus core: an action, such as a write or a message, that the node has to carry out. Effects are
+ * carried out in the order in which the core returns them.
+ */
 public sealed interface Effect {
 
-    /** One method for each kind, so that the compiler finds a handler that forgets one. */
+    /** A visitor with one method for each record type, so that the compiler detects a handler that misses a type. */
     interface Handler {
         void on(Persist write);
 
@@ -59,18 +62,19 @@ public sealed interface Effect {
     }
 
     /**
-     * Calls the handler's method for this kind.
+     * Calls the handler's method for this record type.
      *
-     * @param handler takes it
+     * @param handler the handler to call
      */
     void handle(Handler handler);
 
     /**
-     * Writes, in this order: hard state (synced), reset, truncation, entries, compaction. All writes form one stream.
+     * Writes to disk, in this order: hard state (synced), log reset, truncation, entries, compaction. All writes are
+     * carried out in sequence.
      *
-     * @param sequence 1, 2, 3, …; echoed in {@link Event.Persisted} and {@link Event.Synced}
+     * @param sequence the write's number, counting from 1; repeated in {@link Event.Persisted} and {@link Event.Synced}
      * @param hardState to be synced before anything after it; null if unchanged
-     * @param reset the log starts again after this position; null if not
+     * @param reset the position after which the emptied log starts again; null for no reset
      * @param truncateFrom first entry to drop from the end; 0 for none
      * @param entries to append; may be empty
      * @param compactThrough last entry to drop from the front; 0 for none
@@ -104,9 +108,9 @@ public sealed interface Effect {
     }
 
     /**
-     * Sends a message once a write counts as durable; dropped if the node stops before.
+     * Sends a message once the given write counts as durable; the message is dropped if the node stops before then.
      *
-     * @param sequence of the write
+     * @param sequence the sequence number of the write
      * @param message the message
      */
     record SendAfter(long sequence, Message message) implements Effect {
@@ -117,7 +121,7 @@ public sealed interface Effect {
     }
 
     /**
-     * Applies committed entries, consecutive to those before; answered by {@link Event.Applied}.
+     * Applies committed entries, which directly follow the entries applied before; answered by {@link Event.Applied}.
      *
      * @param entries at least one
      */
@@ -131,7 +135,7 @@ public sealed interface Effect {
     /**
      * Reads entries from the log store, after all earlier writes; answered by {@link Event.EntriesRead}.
      *
-     * @param token echoed
+     * @param token the same value in request and reply
      * @param from index of the first
      * @param maxBytes stop after this many bytes of payload; at least one entry
      */
@@ -143,9 +147,9 @@ public sealed interface Effect {
     }
 
     /**
-     * Reads entries of what is left of a damaged log; answered by {@link Event.RemnantRead}.
+     * Reads entries from the salvaged tail of a damaged log; answered by {@link Event.RemnantRead}.
      *
-     * @param token echoed
+     * @param token the same value in request and reply
      * @param from index of the first
      * @param maxBytes stop after this many bytes of payload; at least one entry
      */
@@ -157,8 +161,8 @@ public sealed interface Effect {
     }
 
     /**
-     * The log is complete again: syncs it, then deletes what was left of the damaged one. Answered by {@link
-     * Event.LogRepaired}.
+     * Syncs the log, which is complete again, and then deletes the salvaged tail of the damaged log. Answered by
+     * {@link Event.LogRepaired}.
      */
     record EndLogRepair() implements Effect {
         @Override
@@ -168,10 +172,10 @@ public sealed interface Effect {
     }
 
     /**
-     * A batch of commands is in the log, not yet committed.
+     * Reports that a batch of commands was appended to the log and is not yet committed.
      *
-     * @param batch of {@link Event.Propose}
-     * @param position of its entry
+     * @param batch the batch number given in {@link Event.Propose}
+     * @param position the position of the batch's entry
      */
     record Proposed(long batch, LogPosition position) implements Effect {
         @Override
@@ -183,8 +187,8 @@ public sealed interface Effect {
     /**
      * A batch of commands or reads was rejected.
      *
-     * @param batch of {@link Event.Propose} or {@link Event.Read}
-     * @param reason why
+     * @param batch the batch number given in {@link Event.Propose} or {@link Event.Read}
+     * @param reason why the batch was rejected
      */
     record Rejected(long batch, Rejection reason) implements Effect {
         @Override
@@ -194,9 +198,9 @@ public sealed interface Effect {
     }
 
     /**
-     * Reads may be answered from a state that has applied this index.
+     * Reports that a batch of reads may be answered once the state machine has applied the read index.
      *
-     * @param batch of {@link Event.Read}
+     * @param batch the batch number given in {@link Event.Read}
      * @param index the read index
      */
     record ReadReady(long batch, long index) implements Effect {
@@ -207,7 +211,7 @@ public sealed interface Effect {
     }
 
     /**
-     * The role, term or leader, as seen from outside, has changed.
+     * Reports that this node's role, its term or the known leader has changed.
      *
      * @param role the role
      * @param term the term
@@ -221,7 +225,7 @@ public sealed interface Effect {
     }
 
     /**
-     * Another configuration is in force: from its append on, not from its commit.
+     * Reports a new current configuration. A configuration takes effect when it is appended, not when it is committed.
      *
      * @param configuration the configuration
      */
@@ -235,10 +239,10 @@ public sealed interface Effect {
     /**
      * A change of membership has ended.
      *
-     * @param request of {@link Event.ChangeMembers}
-     * @param reason why it was refused; null when it is committed
+     * @param request the request number given in {@link Event.ChangeMembers}
+     * @param reason why the change was refused; null when it is committed
      * @param outcomeKnown false when leadership was lost before the outcome was known
-     * @param unfit the voters that the change would have to wait for, if it is refused for that reason; else empty
+     * @param unfit the recovering or unresponsive voters because of which the change was refused; otherwise empty
      */
     record Changed(long request, @Nullable Rejection reason, boolean outcomeKnown, List<Member> unfit)
             implements Effect {
@@ -252,7 +256,10 @@ public sealed interface Effect {
         }
     }
 
-    /** The machine's state should be captured and saved; answered by {@link Event.SnapshotSaved} or abandoned. */
+    /**
+     * Captures and saves a snapshot of the state machine; answered by {@link Event.SnapshotSaved} or
+     * {@link Event.SnapshotAbandoned}.
+     */
     record TakeSnapshot() implements Effect {
         @Override
         public void handle(Handler handler) {
@@ -261,11 +268,11 @@ public sealed interface Effect {
     }
 
     /**
-     * Reads a piece of the newest snapshot; answered by {@link Event.ChunkRead}.
+     * Reads a chunk of the newest snapshot; answered by {@link Event.ChunkRead}.
      *
-     * @param peer the node that the piece is for
-     * @param stream of the transfer
-     * @param position the snapshot it began with; {@link LogPosition#START} for the newest
+     * @param peer the node that the chunk is for
+     * @param stream the replication stream that the transfer belongs to
+     * @param position the snapshot that the transfer began with; {@link LogPosition#START} for the newest snapshot
      * @param offset where to begin
      */
     record ReadChunk(long peer, long stream, LogPosition position, long offset) implements Effect {
@@ -276,14 +283,13 @@ public sealed interface Effect {
     }
 
     /**
-     * Stores a piece of a snapshot that a leader sent; answered by {@link Event.ChunkStored}. After the last piece the
-     * shell verifies the whole file, syncs it and publishes it. Until then the node can still start from its earlier
-     * state.
+     * Stores a chunk of a snapshot that a leader sent; answered by {@link Event.ChunkStored}. After the last chunk, the
+     * node verifies, syncs and publishes the whole file. Until then the node can still start from its earlier state.
      *
-     * @param position what the snapshot covers
+     * @param position the last entry that the snapshot covers
      * @param total the file's length in bytes
-     * @param offset where the piece belongs
-     * @param bytes the piece
+     * @param offset where the chunk belongs
+     * @param bytes the chunk
      */
     record StoreChunk(LogPosition position, long total, long offset, byte[] bytes) implements Effect {
         @Override
@@ -293,9 +299,9 @@ public sealed interface Effect {
     }
 
     /**
-     * The machine starts again from the published snapshot. The entries applied next follow it.
+     * Restores the state machine from the published snapshot. The next entries to be applied follow that snapshot.
      *
-     * @param position what it covers
+     * @param position the last entry that the snapshot covers
      */
     record RestoreMachine(LogPosition position) implements Effect {
         @Override
@@ -305,8 +311,8 @@ public sealed interface Effect {
     }
 
     /**
-     * Syncs everything written so far, then records that this node is no longer recovering; part of the stream of
-     * writes. Answered by {@link Event.Recovered}.
+     * Syncs everything written so far, then records that this node is no longer recovering. It is carried out in
+     * sequence with the writes, and answered by {@link Event.Recovered}.
      */
     record EndRecovery() implements Effect {
         @Override
@@ -316,9 +322,9 @@ public sealed interface Effect {
     }
 
     /**
-     * This node is recovering and does not hear a leader.
+     * Reports that this node is recovering from a possible data loss and has no contact with a leader.
      *
-     * @param loss why
+     * @param loss the cause of the possible data loss
      * @param silent voters that have not answered
      */
     record RecoveryWaits(Loss loss, List<Long> silent) implements Effect {
@@ -329,10 +335,10 @@ public sealed interface Effect {
     }
 
     /**
-     * Too many voters lost power for anybody to tell what they had acknowledged. They vote nevertheless, for the best
-     * log of all. What no log has is lost.
+     * Reports that so many voters lost power that the entries they had acknowledged can't be determined. The voters
+     * then elect the node with the most up-to-date log anyway, and entries that no log contains are lost.
      *
-     * @param best where that log ends
+     * @param best the position at which the most up-to-date log ends
      */
     record RecoveryGivenUp(LogPosition best) implements Effect {
         @Override

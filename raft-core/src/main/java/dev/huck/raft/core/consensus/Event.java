@@ -9,10 +9,13 @@ import dev.huck.raft.core.message.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What happens to the core. Everything it knows of the world arrives as one of these, with the time of the step. */
+/**
+ * An input of the consensus core. All information from outside reaches the core as one of these events, together with
+ * the current time.
+ */
 public sealed interface Event {
 
-    /** One method for each kind, so that the compiler finds a handler that forgets one. */
+    /** A visitor with one method for each record type, so that the compiler detects a handler that misses a type. */
     interface Handler {
         void on(Tick tick);
 
@@ -58,13 +61,13 @@ public sealed interface Event {
     }
 
     /**
-     * Calls the handler's method for this kind.
+     * Calls the handler's method for this record type.
      *
-     * @param handler takes it
+     * @param handler the handler to call
      */
     void handle(Handler handler);
 
-    /** Time has passed. */
+    /** Lets the consensus core check its timeouts after time has passed. */
     record Tick() implements Event {
         @Override
         public void handle(Handler handler) {
@@ -73,7 +76,7 @@ public sealed interface Event {
     }
 
     /**
-     * A message has arrived.
+     * A message from a peer has arrived.
      *
      * @param message from a peer, already checked for cluster, group and receiver
      */
@@ -87,24 +90,18 @@ public sealed interface Event {
     /**
      * Clients' commands to be appended to the log, together in one entry.
      *
-     * @param batch the shell's own number, echoed in {@link Effect.Proposed} or {@link Effect.Rejected}
+     * @param batch a number chosen by the caller, repeated in {@link Effect.Proposed} or {@link Effect.Rejected}
      * @param commands at least one
      * @param wallNanos the wall clock, nanoseconds since the epoch
-     * @param seed for the machine's random numbers
-     * @param encoded the commands as {@code Entries.commands} encodes them, with any stamp and seed; the core takes it
-     *     over and sets both. Null to have the core encode them, which is slow for long commands
+     * @param seed for the state machine's random numbers
+     * @param encoded the commands as {@code EntryCodec.commands} encodes them, with any timestamp and seed; the core
+     *     takes ownership of the array and sets both. Null to have the core encode the commands, which is slow for long
+     *     commands
      */
-    @SuppressWarnings("ArrayRecordComponent") // nobody compares events
+    @SuppressWarnings("ArrayRecordComponent") // events are never compared
     record Propose(long batch, List<Command> commands, long wallNanos, long seed, byte @Nullable [] encoded)
             implements Event {
-        /**
-         * Short commands, which the core encodes.
-         *
-         * @param batch as above
-         * @param commands as above
-         * @param wallNanos as above
-         * @param seed as above
-         */
+        /** Creates a proposal of short commands, which the core encodes itself. */
         public Propose(long batch, List<Command> commands, long wallNanos, long seed) {
             this(batch, commands, wallNanos, seed, null);
         }
@@ -118,15 +115,11 @@ public sealed interface Event {
     /**
      * Clients ask for linearizable reads.
      *
-     * @param batch the shell's own number, echoed in {@link Effect.ReadReady} or {@link Effect.Rejected}
+     * @param batch a number chosen by the caller, repeated in {@link Effect.ReadReady} or {@link Effect.Rejected}
      * @param anywhere whether a node that is not the leader should ask the leader instead of rejecting the reads
      */
     record Read(long batch, boolean anywhere) implements Event {
-        /**
-         * Reads that only a leader answers.
-         *
-         * @param batch as above
-         */
+        /** Creates a request for reads that only a leader answers. */
         public Read(long batch) {
             this(batch, false);
         }
@@ -137,7 +130,10 @@ public sealed interface Event {
         }
     }
 
-    /** The process stood still for a while, its monotonic clock perhaps with it. It may not have read what arrived meanwhile. */
+    /**
+     * The process was paused for a while, and its monotonic clock may have stopped too. Messages that arrived meanwhile
+     * may still be unread.
+     */
     record Paused() implements Event {
         @Override
         public void handle(Handler handler) {
@@ -145,7 +141,7 @@ public sealed interface Event {
         }
     }
 
-    /** The disk has not answered for longer than {@link Raft#diskPatienceNanos}, whatever it was asked for. */
+    /** A disk operation of any kind has not completed for longer than {@link Raft#diskPatienceNanos}. */
     record DiskStalled() implements Event {
         @Override
         public void handle(Handler handler) {
@@ -154,7 +150,7 @@ public sealed interface Event {
     }
 
     /**
-     * Every write up to this one counts as durable at the cluster's level.
+     * Every write up to this sequence number counts as durable at the cluster's durability level.
      *
      * @param sequence of {@link Effect.Persist}
      */
@@ -166,7 +162,7 @@ public sealed interface Event {
     }
 
     /**
-     * Every write up to this one is on disk.
+     * Every write up to this sequence number is synced to disk.
      *
      * @param sequence of {@link Effect.Persist}
      */
@@ -178,7 +174,7 @@ public sealed interface Event {
     }
 
     /**
-     * The machine has applied everything up to here.
+     * The state machine has applied all entries up to this index.
      *
      * @param index the last applied entry
      */
@@ -190,8 +186,8 @@ public sealed interface Event {
     }
 
     /**
-     * The machine's state is suspect: it applies and answers nothing until {@link MachineRestarted}, which may never
-     * come.
+     * The state machine's state may be wrong: it applies no entries and answers no reads until
+     * {@link MachineRestarted}, which may never come.
      */
     record MachineDistrusted() implements Event {
         @Override
@@ -201,10 +197,11 @@ public sealed interface Event {
     }
 
     /**
-     * The machine was rebuilt from the newest snapshot and needs all entries after it again.
+     * The state machine was rebuilt from the newest snapshot and needs all entries after it again.
      *
      * @param index what the snapshot covers
-     * @param told what the latest {@link Effect.RestoreMachine} that it had received covered; 0 for none
+     * @param told the snapshot index of the latest {@link Effect.RestoreMachine} that the state machine had received; 0
+     *     for none
      */
     record MachineRestarted(long index, long told) implements Event {
         @Override
@@ -216,7 +213,7 @@ public sealed interface Event {
     /**
      * Entries that {@link Effect.ReadEntries} asked for.
      *
-     * @param token echoed
+     * @param token the same value in request and reply
      * @param entries consecutive; empty if the log no longer has them
      */
     record EntriesRead(long token, List<LogEntry> entries) implements Event {
@@ -227,9 +224,9 @@ public sealed interface Event {
     }
 
     /**
-     * Entries of what is left of a damaged log, which {@link Effect.ReadRemnant} asked for.
+     * The entries from the salvaged tail of a damaged log that {@link Effect.ReadRemnant} asked for.
      *
-     * @param token echoed
+     * @param token the same value in request and reply
      * @param entries consecutive; empty if the first can't be read
      */
     record RemnantRead(long token, List<LogEntry> entries) implements Event {
@@ -248,9 +245,9 @@ public sealed interface Event {
     }
 
     /**
-     * A snapshot of this node's own machine is durable.
+     * A snapshot of this node's own state machine is durable.
      *
-     * @param position what it covers
+     * @param position the last entry that the snapshot covers
      */
     record SnapshotSaved(LogPosition position) implements Event {
         @Override
@@ -268,14 +265,15 @@ public sealed interface Event {
     }
 
     /**
-     * A piece of a snapshot that {@link Effect.ReadChunk} asked for.
+     * A chunk of a snapshot that {@link Effect.ReadChunk} asked for.
      *
-     * @param peer echoed
-     * @param stream echoed
-     * @param position what the snapshot covers: of the newest one, if the one asked for is gone
+     * @param peer the same value in request and reply
+     * @param stream the same value in request and reply
+     * @param position the last entry that the snapshot covers; that of the newest snapshot if the requested one was
+     *     deleted
      * @param total the file's length in bytes; 0 if there is no readable snapshot
-     * @param offset where the piece belongs
-     * @param bytes the piece
+     * @param offset where the chunk belongs
+     * @param bytes the chunk
      */
     record ChunkRead(long peer, long stream, LogPosition position, long total, long offset, byte[] bytes)
             implements Event {
@@ -288,11 +286,11 @@ public sealed interface Event {
     /**
      * {@link Effect.StoreChunk} was carried out.
      *
-     * @param position what the snapshot covers
-     * @param next offset of the piece that is needed next; 0 to start again
+     * @param position the last entry that the snapshot covers
+     * @param next offset of the chunk that is needed next; 0 to start again
      * @param configuration the snapshot's configuration, once the whole file is verified, durable and published; else
      *     null
-     * @param stamp the replicated time of its state, once published
+     * @param stamp the replicated time of the snapshot's state, once the snapshot is published
      */
     record ChunkStored(LogPosition position, long next, @Nullable Configuration configuration, long stamp)
             implements Event {
@@ -305,7 +303,7 @@ public sealed interface Event {
     /**
      * A request to change the membership.
      *
-     * @param request the shell's own number, echoed in {@link Effect.Changed}
+     * @param request a number chosen by the caller, repeated in {@link Effect.Changed}
      * @param change what to change
      */
     record ChangeMembers(long request, Change change) implements Event {
@@ -326,10 +324,10 @@ public sealed interface Event {
     /**
      * A request to hand leadership to another node.
      *
-     * @param to store id of the voter that is to lead; 0 for the one that has the most of the log
+     * @param to store id of the voter that is to lead; 0 for the voter with the most up-to-date log
      */
     record Transfer(long to) implements Event {
-        /** To the voter that has the most of the log. */
+        /** Creates a request to transfer leadership to the voter with the most up-to-date log. */
         public Transfer() {
             this(0);
         }

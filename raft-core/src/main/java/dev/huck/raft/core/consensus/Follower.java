@@ -11,27 +11,33 @@ import dev.huck.raft.core.message.Message.SnapshotReply;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Follows a leader or waits for one. A learner does the same but never campaigns (Raft §5.2, §5.3). */
+/**
+ * The follower role: replicates a leader's log, or waits for a leader. A learner has the same role but never starts an
+ * election (Raft §5.2, §5.3).
+ */
 final class Follower implements RoleState {
     private final Raft raft;
     private long electionAt;
-    /** Whether it was paused since it last heard its leader, or voted. */
+    /** Whether the process was paused since this follower last heard from its leader or voted. */
     private boolean wasPaused;
-    /** Up to here the log is known to equal that of the term's leader, which only ever appends to its log. */
+    /** The index up to which this log is known to match the current leader's log, which is only ever appended to. */
     private long verified;
 
     private long stream;
     private long round;
-    /** The stream in which the logs did not match: nothing more is acknowledged in it, or the leader would go on from there. */
+    /**
+     * The replication stream in which the logs did not match. Nothing more is acknowledged in that stream, or the
+     * leader would continue from the mismatch.
+     */
     private long refused = -1;
 
     private boolean owesReply;
-    /** The leader speaks version 2 of the protocol, so this node may. */
+    /** Whether replies report the applied index, which they may do when the leader uses version 2 of the protocol. */
     private boolean saysApplied;
 
     private @Nullable InstallSnapshot installing;
     private boolean storing;
-    /** Snapshot pieces that are being read for other nodes, by receiver. */
+    /** Requests for snapshot chunks that are being read for other nodes, keyed by the receiver's store id. */
     private final TreeMap<Long, ServeChunk> serving = new TreeMap<>();
 
     Follower(Raft raft) {
@@ -44,7 +50,10 @@ final class Follower implements RoleState {
         electionAt = raft.now + raft.randomElectionTimeout();
     }
 
-    /** Heartbeats may still be unread, so it waits for another one before it campaigns; but only once in a row. */
+    /**
+     * Postpones the election by one heartbeat interval after a process pause, because heartbeats may still be unread;
+     * but only once in a row.
+     */
     void paused() {
         if (!wasPaused) {
             wasPaused = true;
@@ -61,7 +70,7 @@ final class Follower implements RoleState {
         if (raft.mayCampaign()) {
             raft.campaign(false);
         } else {
-            raft.leader = 0; // Clients must not be sent to a leader that is gone.
+            raft.leader = 0; // Clients must not be redirected to a leader that is gone.
             raft.recovering.ask();
         }
     }
@@ -74,12 +83,12 @@ final class Follower implements RoleState {
     void append(Append append) {
         postponeElection();
         saysApplied = append.applied() != null;
-        // A message that was overtaken says nothing about the newest stream.
+        // A delayed message must not lower the newest known stream or round.
         stream = Math.max(stream, append.stream());
         round = Math.max(round, append.round());
         RaftLog log = raft.log;
         LogPosition previous = append.previous();
-        // What lies before the base is committed on this node, so it equals the leader's.
+        // Entries before the log's base are committed on this node, so they match the leader's entries.
         boolean matches = previous.index() < log.base().index() || log.contains(previous);
         if (!matches) {
             refused = append.stream();
@@ -146,9 +155,10 @@ final class Follower implements RoleState {
         round = Math.max(round, install.round());
         installing = install;
         if (install.position().index() <= raft.commit) {
-            answer(install, 0, true); // Never install a snapshot of what the log already holds.
+            answer(install, 0, true); // Never install a snapshot that covers only entries that this node has already committed.
         } else if (!storing && raft.outbox.hardStateIsDurable()) {
-            // Here too, the term must be durable before anything that belongs to it. The leader sends the piece again.
+            // The term must be durable before a snapshot chunk of that term is stored. Otherwise the chunk is ignored,
+            // and the leader sends it again.
             storing = true;
             raft.outbox.add(
                     new Effect.StoreChunk(install.position(), install.total(), install.offset(), install.bytes()));
@@ -165,7 +175,10 @@ final class Follower implements RoleState {
         }
     }
 
-    /** One read at a time for each peer; the leader asks again. */
+    /**
+     * Reads a snapshot chunk for another node, one chunk at a time for each peer; the leader repeats a request that is
+     * declined.
+     */
     void serve(ServeChunk request) {
         if (serving.put(request.peer(), request) != null) {
             none(request, true);
@@ -178,7 +191,7 @@ final class Follower implements RoleState {
     void chunkRead(Event.ChunkRead chunk) {
         ServeChunk request = serving.remove(chunk.peer());
         if (request == null) {
-            return; // It was asked for in an earlier term.
+            return; // The chunk was requested in an earlier term.
         }
         if (chunk.total() == 0 || chunk.position().index() < request.base()) {
             none(request, false);
@@ -202,7 +215,7 @@ final class Follower implements RoleState {
     }
 
     private void answer(InstallSnapshot install, long next, boolean done) {
-        // Everything committed equals the leader's log; only the durable part of it may count.
+        // All committed entries match the leader's log, but only the durable ones may be acknowledged.
         long match = done ? Math.min(raft.commit, raft.log.persisted()) : 0;
         raft.send(new SnapshotReply(
                 raft.self,

@@ -13,8 +13,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads a core from what a node has on disk: hard state, newest snapshot, then every entry after the log's base, in
- * order.
+ * Builds a consensus core from a node's persistent state: the hard state, the newest snapshot, then every entry after
+ * the log's base, in order.
  */
 public final class InitialState {
     private final long storeId;
@@ -26,9 +26,9 @@ public final class InitialState {
     private Loss loss = Loss.NONE;
     private @Nullable Remnant remnant;
 
-    /** What to do about a log and the newest snapshot; exactly one case applies. */
+    /** What a starting node does with its log, given how the log relates to the newest snapshot. */
     public enum Decision {
-        /** They fit together: use both. */
+        /** The log and the snapshot are consistent: use both. */
         USE,
         /**
          * The log ends before the snapshot or contradicts it, because an installation was interrupted. Reset the log to
@@ -40,15 +40,15 @@ public final class InitialState {
     }
 
     /**
-     * Starts with the snapshot.
+     * Begins loading with the hard state and the newest snapshot.
      *
      * @param storeId this node's store
      * @param hardState term and vote; (0, 0) for a new node
      * @param snapshot what the newest snapshot covers; {@link LogPosition#START} for none
-     * @param configuration the newest snapshot's; {@link Configuration#EMPTY} for none
-     * @param stamp the newest snapshot's
+     * @param configuration the newest snapshot's configuration; {@link Configuration#EMPTY} for none
+     * @param stamp the newest snapshot's timestamp
      * @param base the log's base
-     * @param limits the core's bounds
+     * @param limits the core's size limits
      */
     public InitialState(
             long storeId,
@@ -67,7 +67,7 @@ public final class InitialState {
     }
 
     /**
-     * Decides on a log and the newest snapshot beside it.
+     * Decides what a starting node does with its log, by comparing the log with the newest snapshot.
      *
      * @param base the log's base
      * @param last the log's last entry
@@ -86,9 +86,9 @@ public final class InitialState {
     }
 
     /**
-     * Marks this node as one that may have forgotten what it acknowledged.
+     * Marks this node as recovering, because it may have lost entries that it acknowledged.
      *
-     * @param cause why
+     * @param cause the cause of the possible loss
      */
     public void recovering(Loss cause) {
         loss = cause;
@@ -99,9 +99,9 @@ public final class InitialState {
     }
 
     /**
-     * Records that the log was cut off at its first damaged entry.
+     * Records that the log was truncated at its first damaged entry.
      *
-     * @param left what is known of the rest
+     * @param left what is known of the entries after the truncation point
      */
     public void cutOff(Remnant left) {
         remnant = left;
@@ -113,9 +113,9 @@ public final class InitialState {
     }
 
     /**
-     * Takes the next entry of the log.
+     * Loads the next entry of the log.
      *
-     * @param entry follows the one before
+     * @param entry the entry after the one loaded last
      */
     public void load(LogEntry entry) {
         log.load(entry);
@@ -129,10 +129,10 @@ public final class InitialState {
     }
 
     /**
-     * Starts the core.
+     * Creates the consensus core from the loaded state.
      *
-     * @param limits the core's bounds
-     * @param random election timeouts
+     * @param limits the core's size limits
+     * @param random the source of random election timeouts
      * @param now monotonic nanoseconds
      * @return the core
      */

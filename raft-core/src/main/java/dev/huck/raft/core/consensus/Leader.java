@@ -10,39 +10,51 @@ import dev.huck.raft.core.message.Message.TimeoutNow;
 import java.util.ArrayDeque;
 import java.util.TreeSet;
 
-/** Leads its term: appends, replicates, commits and confirms reads. Steps down when it has lost its quorum. */
+/**
+ * The leader role: appends, replicates and commits entries, and confirms reads. Steps down when it has lost contact
+ * with a quorum.
+ */
 final class Leader implements RoleState {
-    /** The most announcements of commits in the time between two heartbeats. */
+    /** The maximum number of early heartbeats that announce a new commit index, per heartbeat interval. */
     private static final long ANNOUNCEMENTS = 50;
 
     final Raft raft;
     final Replication replication;
     final ReadIndex reads;
     final Membership membership;
-    /** The entry that opened the term: until it is committed, nothing is linearizable (Raft §8). */
+    /**
+     * Index of the no-op entry that begins the term. Until that entry is committed, the leader can't serve linearizable
+     * reads (Raft §8).
+     */
     final long opening;
 
     private final ArrayDeque<long[]> proposed = new ArrayDeque<>();
     private long proposedBytes;
     private long heartbeatAt;
-    /** When an early heartbeat tells peers of a commit; {@link Long#MAX_VALUE} if there is nothing to tell. */
+    /**
+     * When an early heartbeat is due to announce a new commit index to the peers; {@link Long#MAX_VALUE} if there is
+     * nothing to announce.
+     */
     private long announceAt = Long.MAX_VALUE;
-    /** When it last saw that no other voter's machine was ahead of its own. */
+    /** When this leader last saw that no other voter's state machine was ahead of its own. */
     private long foremostAt;
 
     private long transferee;
     private long transferUntil;
     private boolean offered;
-    /** Voters that did not take over although this node offered them leadership because it can't do its work itself. */
+    /** Voters that did not take over when this leader, unable to do its work, offered them the leadership. */
     private final TreeSet<Long> declined = new TreeSet<>();
 
     private boolean leaseVoided;
-    /** Whether it was paused since it last had a quorum. Then it does not step down for lack of one before this time. */
+    /**
+     * Whether the process was paused since this leader last had a quorum. If so, the leader does not step down for lack
+     * of a quorum before {@code keepLeadingUntil}.
+     */
     private boolean wasPaused;
 
     private long staysUntil;
 
-    /** The first round that a lease may be based on. */
+    /** The first heartbeat round that a lease may be based on. */
     private long leaseRound = 1;
 
     Leader(Raft raft) {
@@ -72,7 +84,7 @@ final class Leader implements RoleState {
         return transferee != 0;
     }
 
-    /** Its store id; 0 for none. */
+    /** Returns the store id of the voter that leadership is being transferred to; 0 for none. */
     long transferee() {
         return transferee;
     }
@@ -82,7 +94,7 @@ final class Leader implements RoleState {
         if (replication.hasQuorum()) {
             wasPaused = false;
         } else if (!wasPaused || raft.now >= staysUntil) {
-            raft.becomeFollower(raft.term); // Goes silent, so that a node that can reach the quorum may take over.
+            raft.becomeFollower(raft.term); // Stepping down stops the heartbeats, so that a node that can reach a quorum may take over.
             return;
         }
         if (transferee != 0 && raft.now >= transferUntil) {
@@ -111,8 +123,8 @@ final class Leader implements RoleState {
     }
 
     /**
-     * A disk or a machine that hangs is worse than one that fails: a node that can't write or answer must not lead if
-     * another one can. Large writes and entries are allowed more time.
+     * Whether the disk or the state machine has made no progress for this many election timeouts. A node that can't
+     * write or answer must not lead if another node can. Large writes and entries are allowed more time.
      */
     private boolean isStalled(int timeouts) {
         long limit = timeouts * raft.settings().electionMaxNanos();
@@ -122,7 +134,10 @@ final class Leader implements RoleState {
                         || isMachineStalled(timeouts));
     }
 
-    /** Time counts only while another machine is ahead: a command that is slow on every node is no reason for another leader. */
+    /**
+     * Whether the state machine is stalled. Time counts only while another node's state machine is ahead: a command
+     * that is slow on every node is no reason to change the leader.
+     */
     private boolean isMachineStalled(int timeouts) {
         long applying = raft.now - Math.max(foremostAt, raft.applying.waitingSince(raft.now));
         return applying
@@ -130,8 +145,8 @@ final class Leader implements RoleState {
     }
 
     /**
-     * Whether this node's machine is suspect and no other node takes over. The machines of the others may be suspect
-     * too, and one that recovers is elected sooner if nobody leads.
+     * Whether this node's state machine is suspect and no other node takes over the leadership. The other nodes' state
+     * machines may be suspect too, and the first node that recovers is elected sooner if there is no leader.
      */
     private boolean isOfNoUse() {
         if (!raft.applying.isDistrusted() || raft.configuration().isSoleVoter(raft.self)) {
@@ -146,11 +161,14 @@ final class Leader implements RoleState {
         announceAt = Long.MAX_VALUE;
         replication.heartbeat();
         if (transferee != 0 && offered) {
-            raft.send(new TimeoutNow(raft.self, transferee, raft.term)); // The first may have been lost.
+            raft.send(new TimeoutNow(raft.self, transferee, raft.term)); // Repeat TimeoutNow, because the first message may have been lost.
         }
     }
 
-    /** The end of a turn: whatever the turn produced leaves in as few messages as possible. */
+    /**
+     * Ends an event-loop iteration: sends the iteration's entries and read confirmations in as few messages as
+     * possible.
+     */
     void flush() {
         advanceCommit();
         if (!(raft.leader == raft.self)) {
@@ -169,7 +187,7 @@ final class Leader implements RoleState {
     }
 
     void propose(Event.Propose propose) {
-        // What a quorum of other nodes has committed may still be in memory, waiting for this node's own disk.
+        // Entries that a quorum of other nodes has committed may still be in memory, waiting for this node's own disk.
         long done = Math.min(raft.applying.applied(), raft.log.persisted());
         while (!proposed.isEmpty() && proposed.getFirst()[0] <= done) {
             proposedBytes -= proposed.removeFirst()[1];
@@ -191,12 +209,12 @@ final class Leader implements RoleState {
         }
     }
 
-    /** Bytes proposed on this node and not yet applied, by its running count, without the newest entry. */
+    /** Bytes proposed on this node and not yet applied, according to the running counter, without the newest entry. */
     long proposedBeforeLast() {
         return proposed.isEmpty() ? 0 : proposedBytes - proposed.getLast()[1];
     }
 
-    /** The same, recounted from what is there. */
+    /** Recomputes {@link #proposedBeforeLast} from the proposals themselves instead of the running counter. */
     long proposedBeforeLastAnew() {
         long bytes = 0;
         for (long[] entry : proposed) {
@@ -223,7 +241,7 @@ final class Leader implements RoleState {
         }
     }
 
-    /** Commits what a quorum holds, but only up to an entry of this term (Raft §5.4.2). */
+    /** Commits the entries that a quorum has stored, but only up to an entry of the current term (Raft §5.4.2). */
     void advanceCommit() {
         Configuration configuration = raft.configuration();
         long held =
@@ -239,9 +257,9 @@ final class Leader implements RoleState {
     }
 
     /**
-     * Hands leadership over (dissertation §3.10), unless a transfer is already under way.
+     * Starts a leadership transfer (dissertation §3.10), unless a transfer is already in progress.
      *
-     * @param to the transferee, if it may lead; 0 for the voter that has most of the log
+     * @param to the voter that is to lead, if it is able to; 0 for the voter with the most up-to-date log
      */
     void transfer(long to) {
         if (transferee == 0) {
@@ -254,12 +272,18 @@ final class Leader implements RoleState {
         }
     }
 
-    /** The longest pause between two turns, in nanoseconds, unless the node stood still. */
+    /**
+     * The longest normal gap between two event-loop iterations, in nanoseconds. A longer gap means that the process was
+     * paused.
+     */
     long longestGap() {
         return raft.settings().electionMinNanos() / 2;
     }
 
-    /** Answers may still be unread, so it waits for them before it steps down for lack of a quorum; but only once in a row. */
+    /**
+     * After a process pause, waits one election timeout before stepping down for lack of a quorum, because replies may
+     * still be unread; but only once in a row.
+     */
     void paused() {
         if (!wasPaused) {
             wasPaused = true;
@@ -267,13 +291,19 @@ final class Leader implements RoleState {
         }
     }
 
-    /** This node was paused, and may have measured time wrongly. */
+    /**
+     * Suspends the lease and restarts the peers' reply timers, because this node was paused and may have measured time
+     * wrongly.
+     */
     void distrustTime() {
         distrustLease();
         replication.distrustTime();
     }
 
-    /** The disk has not answered for too long: somebody whose disk works has to lead. */
+    /**
+     * Steps down because the disk has not responded for too long, so that a node with a working disk can lead. The only
+     * voter stays leader.
+     */
     void diskStalled() {
         if (!raft.configuration().isSoleVoter(raft.self)) {
             raft.becomeFollower(raft.term);
@@ -281,17 +311,18 @@ final class Leader implements RoleState {
     }
 
     /**
-     * Gives up the lease until a quorum of the configuration in force has confirmed a round that leaves from now on.
+     * Suspends the lease until a quorum of the current configuration has confirmed a heartbeat round that is sent after
+     * this call.
      */
     void distrustLease() {
         leaseRound = replication.newestRound() + 1;
     }
 
     /**
-     * A lease is counted from when the confirmed messages were sent. Once a transfer has been offered, it may be
-     * accepted at any time in this term, however late, so there is no lease any more. Nor is there one while the leader
-     * is removing itself: a member that is left alone elects itself without waiting for anybody, as soon as it knows
-     * that it is alone.
+     * Returns when the leader lease ends, counted from the time at which the confirmed heartbeats were sent. Once
+     * {@code TimeoutNow} has been sent, the receiver may act on it at any later time in this term, so there is no lease
+     * for the rest of the term. There is also no lease while the leader is removing itself: a sole remaining member
+     * elects itself without waiting, as soon as it knows that it is the only voter.
      */
     long leaseUntil() {
         boolean votes = raft.configuration().isVoter(raft.self);

@@ -13,17 +13,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills in a log that has lost entries. The log was cut off before the first lost entry.
+ * Restores the entries that a damaged log has lost. The log was truncated before the first lost entry.
  *
- * <p>The node knows where its log ended, and votes for no node whose log ends before that. So it keeps every promise
- * that it made by acknowledging an entry (Raft §5.4.1), as if the log were complete. It does not lead before it has the
- * whole log again.
+ * <p>The node knows where its log ended, and votes for no candidate whose log ends before that position. It thus keeps
+ * every promise that it made by acknowledging an entry (Raft §5.4.1), as if the log were complete. The node does not
+ * become leader before it has the whole log again.
  *
- * <p>While there is a leader, the log grows like any other log that is too short. While there is none, perhaps because
- * every node has lost something, the node restores what it still has of the old log and asks the others for what is
- * missing. Two logs that hold an entry with the same index and term are identical up to that entry (Raft §5.3). So if
- * another node has an entry between two positions that both logs hold, it is the one that was lost here, committed or
- * not.
+ * <p>While there is a leader, the log is filled by normal replication. While there is no leader, perhaps because every
+ * node has lost entries, the node restores the intact entries from its salvaged tail and fetches the missing entries
+ * from other nodes. Two logs that contain an entry with the same index and term are identical up to that entry (Raft
+ * §5.3). So if another node has an entry between two positions that both logs contain, that entry is the one that was
+ * lost here, committed or not.
  */
 final class LogRepair {
     private final Raft raft;
@@ -31,13 +31,16 @@ final class LogRepair {
     /** The last entry that was restored. */
     private LogPosition repaired = LogPosition.START;
 
-    /** Token of the read of the remnant that is under way; 0 for none. */
+    /** Token of the pending read from the salvaged tail; 0 for none. */
     private long reading;
 
-    /** The log is complete again and is being synced. */
+    /** Whether the log is complete again and is being synced. */
     private boolean ending;
 
-    /** Whether other nodes have to be asked, which one was asked last, and until when its answer is waited for. */
+    /**
+     * Whether entries have to be fetched from other nodes, which node was asked last, and until when its reply is
+     * awaited.
+     */
     private boolean lacks;
 
     private int asked;
@@ -45,11 +48,11 @@ final class LogRepair {
     /** The nodes that were asked for the next entry and don't have it. */
     private final TreeSet<Long> declined = new TreeSet<>();
 
-    /** The request of another node whose entries are being read; null if there is none. */
+    /** Another node's fetch request for which entries are being read; null if there is none. */
     private @Nullable Fetch lending;
 
     private long lendingToken;
-    /** Whether they come from the remnant. */
+    /** Whether the entries for that fetch request come from the salvaged tail. */
     private boolean lendingOld;
 
     LogRepair(Raft raft, @Nullable Remnant old) {
@@ -62,23 +65,26 @@ final class LogRepair {
         return old != null;
     }
 
-    /** Where this node's log ends for the purpose of elections: what it has acknowledged may reach that far. */
+    /**
+     * Returns the last log position to use in elections: the end of the log before the damage, as this node may have
+     * acknowledged entries up to there.
+     */
     LogPosition position() {
         LogPosition last = raft.log.last();
         return old != null && Entries.isNewer(old.last(), last) ? old.last() : last;
     }
 
     /**
-     * The same, but only for what can be restored: once no node has the next lost entry, this node's log ends before
-     * it.
+     * Like {@link #position}, but counts only entries that can be restored: once no node has the next lost entry, this
+     * node's log ends before that entry.
      */
     LogPosition present() {
         return isStuck() ? raft.log.last() : position();
     }
 
     /**
-     * No other node has the next lost entry; if it was compacted, only a leader's snapshot can complete this log. What comes
-     * after the gap is as good as lost until there is a leader.
+     * Whether no other node has the next lost entry. If that entry was compacted, only a leader's snapshot can complete
+     * this log. The entries after the gap are unusable until there is a leader.
      */
     boolean isStuck() {
         return old != null && declined.containsAll(others());
@@ -97,8 +103,9 @@ final class LogRepair {
     }
 
     /**
-     * The configuration in force if the log was cut off before its entry. Once the log has reached that position again,
-     * the log alone decides: a later leader may have put another entry there.
+     * Returns the current configuration, which comes from the salvaged tail if the log was truncated before its entry.
+     * Once the log has reached that index again, the log alone decides: a later leader may have put another entry
+     * there.
      */
     Configuration configuration(Configuration known) {
         Remnant remnant = old;
@@ -110,24 +117,25 @@ final class LogRepair {
         return ahead != null && ahead.index() > last.index() && !remnant.contradicts(last) ? ahead : known;
     }
 
-    /** Whether the log, as it is now, is known to be a part of what it was. */
+    /** Whether the current log is known to be a prefix of the log as it was before the damage. */
     private boolean isOnOldWay(LogPosition last) {
         return last.equals(repaired) || (old != null && old.held(last));
     }
 
-    /** The end of a turn. */
+    /** At the end of an event-loop iteration, reads or fetches the next missing entries, or ends the repair. */
     void flush() {
         Remnant remnant = old;
         if (remnant == null) {
             return;
         }
         LogPosition last = raft.log.last();
-        // A later leader had other entries there, so the entries that were lost here were never committed.
+        // A later leader had different entries at these indexes, so the entries that were lost here were never
+        // committed.
         if (!Entries.isNewer(remnant.last(), last) || remnant.contradicts(last)) {
             end();
             return;
         }
-        // One piece is written at a time, so that memory never holds more than that.
+        // One batch of entries is written at a time, so that no more than one batch is in memory.
         boolean mayGoOn = !ending && raft.leader == 0 && reading == 0 && raft.log.persisted() == last.index();
         boolean isHere = isOnOldWay(last) && remnant.has(last.index() + 1);
         lacks = mayGoOn && !isHere;
@@ -139,7 +147,7 @@ final class LogRepair {
         }
     }
 
-    /** There is nothing left to wait for. */
+    /** Ends the repair, because no more entries are expected. */
     void end() {
         lacks = false;
         if (old != null && !ending) {
@@ -148,15 +156,15 @@ final class LogRepair {
         }
     }
 
-    /** The complete log is on disk. */
+    /** Called when the complete log is synced to disk. */
     void ended() {
         old = null;
     }
 
     private void ask(Remnant remnant, LogPosition last) {
-        // An answer may be long and the connection slow: other nodes are not asked for the same entries meanwhile.
+        // A reply may be long and the connection slow, so other nodes are not asked for the same entries meanwhile.
         askedUntil = raft.now + raft.settings().electionMinNanos();
-        List<Long> others = others(); // Only nodes that would understand the question are asked.
+        List<Long> others = others(); // Only nodes whose protocol version has the fetch request are asked.
         if (!others.isEmpty() && raft.protocolMax >= 2) {
             asked = (asked + 1) % others.size();
             raft.send(new Fetch(raft.self, others.get(asked), raft.term, last, remnant.knownFrom(last.index() + 1)));
@@ -167,7 +175,7 @@ final class LogRepair {
         return old != null && lacks ? askedUntil : Long.MAX_VALUE;
     }
 
-    /** Entries of the remnant have been read, for this node or for another one. */
+    /** Handles entries that were read from the salvaged tail, for this node or for another node's fetch request. */
     void read(Event.RemnantRead read) {
         if (read.token() == lendingToken) {
             lend(read.entries());
@@ -194,10 +202,10 @@ final class LogRepair {
                         && (answer.holds().equals(known) || (oneTerm && entry.term() == known.term())))
                 .toList();
         if (!same.isEmpty() && !isOld) {
-            repaired = answer.previous(); // A log that holds it also holds what is known of the old log.
+            repaired = answer.previous(); // The sender's log contains this position and a known position of the old log, so this log is a prefix of the old one.
         }
         if (!same.isEmpty() || declined.add(answer.from())) {
-            askedUntil = raft.now; // The next node is asked at once, but not all of them over and over again.
+            askedUntil = raft.now; // Ask the next node at once, unless the sender has declined before: that would be a busy loop.
         }
         putBack(same);
     }
@@ -215,10 +223,11 @@ final class LogRepair {
         declined.clear();
     }
 
-    // ---- for others
+    // ---- serving other nodes' fetch requests
 
     /**
-     * Answers in any role, and even if this node has forgotten something: an entry is determined by its index and term.
+     * Serves a fetch request in any role, even while this node is recovering, because an entry is determined by its
+     * index and term.
      */
     void asked(Fetch request) {
         long next = request.previous().index() + 1;
@@ -239,15 +248,16 @@ final class LogRepair {
     }
 
     /**
-     * Whether the entry after {@code previous} is the same here as in the old log of the node that asks. This log may have
-     * lost {@code previous}, but then it is enough that both held {@code known}, which comes after the entry.
+     * Whether the entry after {@code previous} is the same in the salvaged tail as in the requesting node's old log.
+     * This node may have lost {@code previous}, but then it is enough that both logs contained {@code known}, which
+     * comes after the entry.
      */
     private static boolean sharesEntry(Remnant old, Fetch request) {
         return old.held(request.previous())
                 || (request.known().index() > request.previous().index() && old.held(request.known()));
     }
 
-    /** Takes entries read from the log; returns whether they were meant for this class. */
+    /** Handles entries that were read from the log store, and returns whether this class requested them. */
     boolean read(Event.EntriesRead read) {
         if (lending == null || read.token() != lendingToken) {
             return false;
@@ -261,7 +271,8 @@ final class LogRepair {
         if (request != null) {
             lending = null;
             lendingToken = 0;
-            // In the very log that the entries come from, as the other one may have diverged.
+            // Look for the known position in the source of the entries, because the log and the salvaged tail may have
+            // diverged.
             boolean oldHolds = old != null && old.held(request.known());
             boolean holds = lendingOld
                     ? oldHolds

@@ -15,32 +15,41 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes of membership: one at a time, and changes of voters always through a joint configuration (Raft §6;
- * dissertation §4.3). A change may begin once an entry of this term and the configuration before it are committed. When
- * a joint configuration commits, whichever node leads ends it. A node catches up before it votes (dissertation §4.2.1);
- * until then the change is recorded in the configuration as a plan.
+ * Carries out membership changes on the leader: one at a time, and changes of voters always through a joint
+ * configuration (Raft §6; dissertation §4.3). A change may begin once an entry of the current term and the previous
+ * configuration are committed. When a joint configuration is committed, the current leader appends the final
+ * configuration. A node catches up before it votes (dissertation §4.2.1); until then the change is recorded in the
+ * configuration as a plan.
  *
- * <p>A joint configuration is proposed only on fresh knowledge: once the members that have answered a round of
- * heartbeats sent after the request are a quorum of it. A member that was in touch before that may be gone by now, or
- * may have forgotten what it promised.
+ * <p>A joint configuration is proposed only when a quorum of it has answered a heartbeat round that was sent after the
+ * request. A member that responded before the request may be down by now, or may have lost entries that it
+ * acknowledged.
  */
 final class Membership {
     private final Leader leading;
     private final List<Request> requests = new ArrayList<>();
-    /** The change that is waiting for its round and has not been proposed yet; at most one. */
+    /**
+     * The requested change that is waiting for replies to its heartbeat round and has not been proposed yet; null for
+     * none.
+     */
     private @Nullable Asked asked;
-    /** The round that the promotion of caught-up members is waiting for. A requested change goes first. */
+    /**
+     * The heartbeat round that the promotion of caught-up members is waiting for. A requested change takes precedence.
+     */
     private @Nullable Round promotion;
 
-    /** Somebody is waiting for a change: its steps that have not taken effect yet. */
+    /** An accepted change whose requester is waiting for the result, with the steps that have not taken effect yet. */
     private record Request(long number, List<Change.Step> open) {}
 
-    /** A round of heartbeats that was sent after the request, and until when its answers count as fresh. */
+    /**
+     * A heartbeat round that was sent after the change was requested, and the time until which replies to it are
+     * accepted.
+     */
     private record Round(long number, long until) {}
 
     private record Asked(Event.ChangeMembers event, Round round) {}
 
-    /** What has become of a requested step. */
+    /** The outcome so far of one step of a requested membership change. */
     private enum Fate {
         FULFILLED,
         OPEN,
@@ -60,7 +69,8 @@ final class Membership {
             asked = new Asked(event, openRound());
             judge();
         } else {
-            // No vote is at stake; and a member that has moved can't answer before its new address is known.
+            // No heartbeat round is needed, as the voters stay the same; and a member that has moved can't reply before
+            // its new address is known.
             accept(event, plan);
         }
     }
@@ -82,15 +92,15 @@ final class Membership {
                 leading.replication.heartbeat(), raft.now + raft.settings().electionMinNanos());
     }
 
-    /** Peers have answered, or time has passed. */
+    /** Advances pending changes and promotions after a peer has replied or time has passed. */
     void heard() {
         judge();
         promoteWhoCaughtUp();
     }
 
     /**
-     * Proposes the waiting change if the members that have answered since can carry it; refuses it if they don't answer
-     * in time.
+     * Proposes the pending change if the members that have answered its heartbeat round are a quorum of the new
+     * configuration; refuses the change if they don't answer in time.
      */
     private void judge() {
         Asked waiting = asked;
@@ -117,7 +127,8 @@ final class Membership {
         }
         requests.add(new Request(
                 event.request(),
-                // If nothing changes, this waits together with the first request.
+                // If the configuration stays the same, this request waits together with the earlier request for the
+                // same change.
                 new ArrayList<>(event.change().steps())));
         answer();
     }
@@ -127,9 +138,9 @@ final class Membership {
     }
 
     /**
-     * Whether the members whose acknowledgements count would still be a quorum of the next configuration. A recovering
-     * voter has no vote until a leader has brought it up to date: if this leader were lost before that, nobody could
-     * ever be elected. And a member that is about to become a voter must have answered itself.
+     * Whether the members that have answered the round and are not recovering form a quorum of the next configuration.
+     * A recovering voter can't vote until a leader has brought it up to date: if this leader failed before that, no
+     * leader could ever be elected. In addition, every member that is about to become a voter must have answered.
      */
     private boolean isCarried(Configuration next, Round round) {
         return next.isQuorum(voter -> leading.replication.isFit(voter, round.number))
@@ -156,7 +167,7 @@ final class Membership {
         raft.appendToLog(new LogEntry(raft.log.lastIndex() + 1, raft.term, Entries.configuration(raft.stamp(0), next)));
     }
 
-    /** The commit index has moved. */
+    /** Continues a membership change after the commit index has advanced. */
     void committed() {
         Raft raft = leading.raft;
         Configuration current = raft.configuration();
@@ -170,7 +181,7 @@ final class Membership {
         answer();
         Member me = current.member(raft.self);
         if (me == null || !me.votesInNew()) {
-            // This node is no longer in its own configuration: its work is done.
+            // This leader is no longer a voter in the committed configuration, so it hands over and steps down.
             long transferee = leading.replication.mostUpToDateVoter(new TreeSet<>());
             if (transferee != 0) {
                 raft.send(new TimeoutNow(raft.self, transferee, raft.term));
@@ -182,7 +193,8 @@ final class Membership {
     }
 
     /**
-     * Newcomers that have caught up become voters: each on its own, or together with the rest of its planned change.
+     * Promotes new members that have caught up to voters: individually, or together with the rest of their planned
+     * change.
      */
     void promoteWhoCaughtUp() {
         if (!isSettled() || asked != null || leading.isHandingOver()) {
@@ -219,7 +231,8 @@ final class Membership {
                 next = next.with(member.as(Part.INCOMING));
             }
         }
-        // Goes through the log, so that the machines of all nodes change their behaviour at the same entry.
+        // The state machine version is raised through the log, so that all nodes change their behaviour at the same
+        // entry.
         return next.isJoint() ? next : current.raised();
     }
 
@@ -232,7 +245,7 @@ final class Membership {
             return;
         }
         requests.removeIf(request -> {
-            // A step that has taken effect is done, whatever happens while others are waited for.
+            // A step that has taken effect stays done, whatever happens while the other steps are pending.
             request.open.removeIf(step -> fate(step) == Fate.FULFILLED);
             boolean undone = request.open.stream().anyMatch(step -> fate(step) == Fate.UNDONE);
             boolean ends = undone || request.open.isEmpty();
@@ -243,7 +256,10 @@ final class Membership {
         });
     }
 
-    /** How a requested step stands in a configuration that has settled, though possibly with a plan. */
+    /**
+     * Returns the outcome of a requested step in a configuration that is committed and not joint, but may contain a
+     * planned change.
+     */
     private Fate fate(Change.Step step) {
         Configuration current = leading.raft.configuration();
         Member member = current.member(step.storeId());
@@ -268,8 +284,8 @@ final class Membership {
     }
 
     /**
-     * This node no longer leads: a change that has begun may or may not take effect; one that was still waiting for its
-     * round never will.
+     * Fails all requests when this node stops being leader. A change that has begun may or may not take effect; a
+     * change that was still waiting for its heartbeat round never will.
      */
     void abandon() {
         Asked waiting = asked;

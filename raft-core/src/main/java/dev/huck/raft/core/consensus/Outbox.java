@@ -9,9 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the effects of a turn. Everything to be written becomes one {@link Effect.Persist} at the end of the turn,
- * and no message leaves before the term and vote under which it is sent are durable. That rule is enforced here, once,
- * for every message.
+ * Collects the effects of one event-loop iteration. All writes become one {@link Effect.Persist} at the end of the
+ * iteration, and no message is sent before the term and vote under which it was created are durable. That rule is
+ * enforced here, once, for every message.
  */
 final class Outbox {
     private List<Effect> effects = new ArrayList<>();
@@ -51,7 +51,10 @@ final class Outbox {
         mustSync |= sync;
     }
 
-    /** Entries appended in this turn just vanish; earlier ones are dropped from the store. */
+    /**
+     * Truncates the log. Entries appended in this iteration are simply not written; earlier entries are deleted from
+     * the log store.
+     */
     void truncateSuffix(long from) {
         boolean stored = entries.isEmpty() || entries.get(0).index() > from;
         entries.removeIf(entry -> entry.index() >= from);
@@ -76,7 +79,9 @@ final class Outbox {
         persisted = Math.max(persisted, upTo);
     }
 
-    /** Ends the turn. The write, if there is one, comes first. */
+    /**
+     * Returns the effects of this event-loop iteration and clears the buffer. The write, if there is one, comes first.
+     */
     List<Effect> drain(RaftLog log, long now) {
         boolean changesLog = reset != null || truncateFrom != 0 || !entries.isEmpty();
         List<Effect> drained = effects;

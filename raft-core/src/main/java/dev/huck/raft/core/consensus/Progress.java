@@ -7,28 +7,29 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How far one peer is, as its leader sees it (etcd's tracker, plus streams). Data only; {@link Replication} changes it.
+ * The leader's record of one peer's replication progress (like etcd's tracker, plus streams). Data only;
+ * {@link Replication} changes it.
  *
- * <p>A stream is one attempt to bring the peer up to date. An answer counts only in the stream that it belongs to, so a
- * late answer to an earlier attempt, or from an earlier term, changes nothing.
+ * <p>A stream is one attempt to bring the peer up to date. A reply counts only in the stream that it belongs to, so a
+ * late reply to an earlier attempt, or from an earlier term, changes nothing.
  */
 final class Progress {
     /** How the peer is being brought up to date. */
     enum Mode {
-        /** Looking for the last entry on which both logs agree: one message at a time. */
+        /** The leader searches for the last entry on which both logs agree, one message at a time. */
         PROBE,
-        /** Streaming, optimistically, within the window. */
+        /** The leader pipelines entries without waiting for replies, within the flow-control window. */
         REPLICATE,
-        /** The entries that it needs have been compacted: a snapshot is on its way. */
+        /** The entries that the peer needs have been compacted, so a snapshot is being sent. */
         SNAPSHOT
     }
 
-    /** How much longer than the last answer the next one may take. */
+    /** The next reply may take this many times as long as the last reply took. */
     private static final long GAPS = 3;
-    /** The most that patience is increased to, in multiples of the shortest. */
+    /** The upper limit of the reply timeout, in multiples of the minimum reply timeout. */
     private static final long SLOWEST = 64;
 
-    /** A message that has been sent and not answered. */
+    /** An append message that has been sent and not yet acknowledged. */
     record Inflight(long lastIndex, long bytes) {}
 
     final long peer;
@@ -36,32 +37,35 @@ final class Progress {
     Mode mode = Mode.PROBE;
     long stream;
     long next;
-    /** Up to here its log equals the leader's and is written to its store. */
+    /** The index up to which the peer's log matches the leader's log and is written to the peer's log store. */
     long match;
-    /** Up to here its log counts towards a commit. What a peer receives while it is recovering does not count. */
+    /**
+     * The index up to which the peer's log counts towards a commit. Entries that a peer receives while it is recovering
+     * do not count.
+     */
     long acknowledged;
-    /** Up to here it was told that its log is committed. */
+    /** The commit index that was last sent to the peer. */
     long announced;
-    /** Not zero while the peer is recovering. */
+    /** The peer's recovery nonce, which is not zero while the peer is recovering. */
     long nonce;
 
     long inflightBytes;
     /**
-     * The next message, which begins with this entry, is larger than a window: it is sent once nothing else is in
+     * Index of the first entry of a message that is larger than the window, and is sent once no other message is in
      * flight; 0 for none.
      */
     long alone;
-    /** Bytes that may be in flight: fewer than allowed while the connection to the peer is slow. */
+    /** Bytes that may be in flight: reduced below the configured limit while the connection to the peer is slow. */
     long window = Long.MAX_VALUE;
-    /** How long an answer may take before the message is treated as lost; learned from earlier answers. */
+    /** How long a reply may take before the message is treated as lost; adapted to the timing of earlier replies. */
     long patience;
-    /** While probing: whether a probe is under way, and where it ends. */
+    /** While probing: whether a probe is in progress, and where it ends. */
     boolean probing;
 
     long probeEnd;
-    /** Token of the read of old entries that is under way for it; 0 for none. */
+    /** Token of the pending log store read of old entries for this peer; 0 for none. */
     long reading;
-    /** When it last answered a round for the first time, and when that round was sent. */
+    /** When the peer last answered a new heartbeat round, and when that round was sent. */
     long answeredAt;
 
     long askedAt;
@@ -70,24 +74,24 @@ final class Progress {
     long movedAt;
 
     long sentAt;
-    /** Newest round that it answered. */
+    /** The newest heartbeat round that the peer has answered. */
     long round;
     /**
-     * Until it becomes a voter: where the leader's log ended when the current round of catching up began, and when that
-     * was.
+     * Until the peer becomes a voter: where the leader's log ended when the current catch-up round began, and when that
+     * round began.
      */
     long catchUpTo;
 
     long catchUpSince;
     /** Whether the last round of catching up took less than an election timeout. */
     boolean caughtUp;
-    /** How far its machine has come, as it reports; null while it uses version 1 of the protocol. */
+    /** The applied index that the peer reports; null while the peer uses version 1 of the protocol. */
     Message.@Nullable Applied applied;
-    /** The snapshot that is on its way. */
+    /** The snapshot that is being sent to the peer. */
     LogPosition snapshot = LogPosition.START;
     /**
-     * The member that sends the snapshot, when that member last said that it is still reading it, and the members that
-     * were asked before and made no progress.
+     * The member that sends the snapshot, when that member last reported that it is still reading the snapshot, and the
+     * members that were asked before and made no progress.
      */
     long source;
 
@@ -101,7 +105,7 @@ final class Progress {
 
     long advancedAt;
 
-    /** For a peer of which nothing is known yet. */
+    /** Creates the record for a peer whose log is not known yet. */
     Progress(long peer, long stream, long next, long now) {
         this.peer = peer;
         this.stream = stream;
@@ -115,8 +119,8 @@ final class Progress {
     }
 
     /**
-     * Rounds of catching up (dissertation §4.2.1): a round ends when the peer has everything that the leader had when
-     * the round began. So a short round shows that the peer keeps up with new entries.
+     * Tracks catch-up rounds (dissertation §4.2.1): a round ends when the peer has all entries that the leader had when
+     * the round began. A short round therefore shows that the peer keeps up with new entries.
      */
     void catchUp(long lastIndex, long now, long within) {
         if (match >= catchUpTo) {
@@ -126,7 +130,7 @@ final class Progress {
         }
     }
 
-    /** Begins a new stream that looks for agreement from here. */
+    /** Begins a new stream that probes for the last matching entry, starting at the given index. */
     void probe(long newStream, long from) {
         enter(Mode.PROBE, newStream);
         next = Math.max(match + 1, from);
@@ -141,14 +145,16 @@ final class Progress {
         caughtUp = false;
     }
 
-    /** Starts the transfer again, with the newest snapshot there is. */
+    /** Restarts the snapshot transfer with the newest available snapshot. */
     void restartSnapshot() {
         snapshot = LogPosition.START;
         snapshotOffset = 0;
         snapshotReached = 0;
     }
 
-    /** Starts the transfer again with a newer snapshot, which has replaced the earlier one at its source. */
+    /**
+     * Restarts the snapshot transfer with a newer snapshot, which has replaced the earlier one on the sending member.
+     */
     void adoptSnapshot(LogPosition newer) {
         restartSnapshot();
         snapshot = newer;
@@ -162,7 +168,7 @@ final class Progress {
         snapshotOffset = offset;
     }
 
-    /** The last entry that it no longer needs. */
+    /** Returns the index of the last entry that the peer no longer needs. */
     long needsAfter() {
         return mode == Mode.SNAPSHOT && snapshot.index() > 0 ? snapshot.index() : match;
     }
@@ -188,8 +194,8 @@ final class Progress {
     }
 
     /**
-     * The messages in flight have not been answered in time. On a slow connection they may still arrive, so the next
-     * attempt is smaller and is given more time, until answers come.
+     * Backs off after the messages in flight were not acknowledged in time. On a slow connection they may still arrive,
+     * so the next attempt has a smaller window and a longer timeout, until replies come.
      */
     void lost(long shortestPatience, long smallestWindow) {
         patience = Math.min(2 * Math.max(patience, shortestPatience), SLOWEST * shortestPatience);
@@ -213,12 +219,12 @@ final class Progress {
         next = Math.max(next, match + 1);
     }
 
-    /** Bytes in flight, by the running count, without the newest message. */
+    /** Bytes in flight according to the running counter, without the newest message. */
     long inflightBeforeLast() {
         return inflight.isEmpty() ? 0 : inflightBytes - inflight.getLast().bytes();
     }
 
-    /** The same, recounted from what is there. */
+    /** Recomputes {@link #inflightBeforeLast} from the messages themselves instead of the running counter. */
     long inflightBeforeLastAnew() {
         long bytes = 0;
         for (Inflight message : inflight) {

@@ -16,8 +16,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The consensus core: a deterministic state machine without threads, clocks or I/O. {@link #step} takes what happened,
- * {@link #effects} returns what has to be done; the same inputs give the same outputs.
+ * The consensus core: a deterministic state machine without threads, clocks or I/O. {@link #step} takes an event, and
+ * {@link #effects} returns the actions that the node has to carry out; the same inputs give the same outputs.
  *
  * <p>Not thread-safe. A broken invariant throws an {@link AssertionError}, after which the node must stop.
  */
@@ -46,9 +46,12 @@ public final class Raft {
     long vote;
     long leader;
     long commit;
-    /** Later than every stamp in the log, one nanosecond for each command. */
+    /** A time later than every timestamp in the log, where each command takes one nanosecond. */
     private long stampEnd;
-    /** How far replicated time is ahead of this node's monotonic clock, by the latest of all stamps that it has seen. */
+    /**
+     * How far replicated time is ahead of this node's monotonic clock, judging by all timestamps that this node has
+     * seen.
+     */
     private long timeAhead;
 
     RoleState role;
@@ -70,7 +73,7 @@ public final class Raft {
         this.vote = initial.hardState().vote();
         this.commit = initial.snapshot().index();
         this.stampEnd = initial.stampEnd();
-        this.timeAhead = stampEnd - now; // Only a wall clock knows how much time has passed since that was written.
+        this.timeAhead = stampEnd - now; // Only a wall clock can tell how much time has passed since the last entry was written.
         this.applying = new Applying(this, initial.snapshot());
         this.burden = new Burden(this);
         this.role = new Follower(this);
@@ -82,29 +85,29 @@ public final class Raft {
     }
 
     /**
-     * Sets the newest version of the protocol that this node may use. Before the first step.
+     * Sets the newest version of the protocol that this node may use. Call before the first step.
      *
-     * @param newest the newest
+     * @param newest the protocol version
      */
     public void protocolMax(int newest) {
         protocolMax = newest;
     }
 
     /**
-     * Sets whether this node, when it leads, asks learners and followers to send their snapshots to members that need
-     * one; else it sends its own. Before the first step.
+     * Sets whether this node, as leader, asks learners and followers to send their snapshots to members that need one,
+     * instead of sending its own. Call before the first step.
      *
-     * @param value whether it asks them
+     * @param value whether the leader delegates snapshot transfers
      */
     public void snapshotsFromMembers(boolean value) {
         snapshotsFromMembers = value;
     }
 
     /**
-     * Takes one event. Time must not run backwards.
+     * Processes one event. The time must not be earlier than in the previous call.
      *
      * @param at monotonic nanoseconds
-     * @param event what happened
+     * @param event the event to process
      */
     public void step(long at, Event event) {
         boolean wasPaused = role instanceof Leader leading && at - now > leading.longestGap();
@@ -116,8 +119,8 @@ public final class Raft {
     }
 
     /**
-     * The timer for {@link #deadline} has fired. If it is late, the process was paused, and may not have read what arrived
-     * meanwhile.
+     * Handles the timer for {@link #deadline}. If the timer fires late, the process was paused, and messages that
+     * arrived meanwhile may still be unread.
      *
      * @param at monotonic nanoseconds
      */
@@ -131,9 +134,9 @@ public final class Raft {
     }
 
     /**
-     * Ends a turn of one or more steps.
+     * Ends an event-loop iteration of one or more steps, and returns its effects.
      *
-     * @return what has to be done, in this order; the list belongs to the caller
+     * @return the effects to carry out, in this order; the list belongs to the caller
      */
     public List<Effect> effects() {
         burden.update();
@@ -150,7 +153,7 @@ public final class Raft {
     }
 
     /**
-     * When {@link Event.Tick} is due next.
+     * Returns when the next {@link Event.Tick} is due.
      *
      * @return monotonic nanoseconds
      */
@@ -203,7 +206,9 @@ public final class Raft {
         return leader;
     }
 
-    /** @return store id of the voter to which this node, which leads, is handing over; 0 for none */
+    /**
+     * @return store id of the voter to which this leader is transferring leadership; 0 for none
+     */
     public long transferee() {
         return role instanceof Leader leading ? leading.transferee() : 0;
     }
@@ -213,32 +218,45 @@ public final class Raft {
         return commit;
     }
 
-    /** @return last entry that the machine has applied */
+    /**
+     * @return last entry that the state machine has applied
+     */
     public long appliedIndex() {
         return applying.applied();
     }
 
-    /** @return nanoseconds for which the disk has owed an answer to a write; 0 if it owes none */
+    /**
+     * @return nanoseconds for which the oldest unfinished log write has been pending; 0 if there is none
+     */
     public long diskStalledNanos() {
         return now - log.writingSince(now);
     }
 
-    /** @return nanoseconds that the disk may take for anything that a leader may ask of it */
+    /**
+     * @return the timeout in nanoseconds for any disk operation of a leader
+     */
     public long diskPatienceNanos() {
         return 2 * settings().electionMaxNanos() + limits.patienceFor(log.mostToRead());
     }
 
-    /** @return nanoseconds for which the machine has had something to apply and applied nothing; 0 if it is idle */
+    /**
+     * @return nanoseconds for which the state machine has had entries to apply without applying any; 0 if it is idle
+     */
     public long machineStalledNanos() {
         return now - applying.waitingSince(now);
     }
 
-    /** @return payload bytes handed to the machine and not yet applied; bounded by {@link Limits#applyBytes} and an entry */
+    /**
+     * @return payload bytes passed to the state machine and not yet applied; at most {@link Limits#applyBytes} plus one
+     *     entry
+     */
     public long applyBytes() {
         return applying.inflightBytes();
     }
 
-    /** @return what it holds in memory, by its running counts */
+    /**
+     * @return the core's memory use, according to its running counters
+     */
     public Held held() {
         Leader leading = role instanceof Leader ? (Leader) role : null;
         return new Held(
@@ -252,7 +270,9 @@ public final class Raft {
                 leading == null ? remoteReads.held() : leading.reads.held());
     }
 
-    /** @return the same, recounted from what is there, which is slow */
+    /**
+     * @return the core's memory use, recomputed from its data structures, which is slow
+     */
     public Held heldAnew() {
         Leader leading = role instanceof Leader ? (Leader) role : null;
         return new Held(
@@ -267,14 +287,16 @@ public final class Raft {
     }
 
     /**
-     * @return why this node may have forgotten what it acknowledged; while it may have, it does not vote, and its
-     *     acknowledgements do not count
+     * @return why this node may have lost entries that it acknowledged; until it has recovered, it does not vote, and
+     *     its acknowledgements do not count
      */
     public Loss loss() {
         return recovering.loss();
     }
 
-    /** @return whether the log has lost entries and is getting them back */
+    /**
+     * @return whether the log has lost entries that are being restored
+     */
     public boolean isRepairing() {
         return repair.isActive();
     }
@@ -284,7 +306,9 @@ public final class Raft {
         return !recovering.isActive() && !repair.isActive() && configurations.wasRemoved(self, commit);
     }
 
-    /** @return where this node's log ends for the purpose of elections, although part of it may be lost */
+    /**
+     * @return the last log position that counts in elections, even if entries before it are lost
+     */
     public LogPosition position() {
         return repair.position();
     }
@@ -307,49 +331,57 @@ public final class Raft {
     /**
      * The term of an entry.
      *
-     * @param index any
+     * @param index any log index
      * @return the term; 0 if the log does not hold it
      */
     public long termAt(long index) {
         return log.knowsTerm(index) ? log.termAt(index) : 0;
     }
 
-    /** @return the stamp of the log's last entry, nanoseconds since the epoch; 0 if only the disk has that entry */
+    /**
+     * @return the timestamp of the log's last entry, nanoseconds since the epoch; 0 if that entry is not cached in
+     *     memory
+     */
     public long lastStamp() {
         List<LogEntry> newest = log.slice(log.lastIndex(), log.lastIndex(), 0);
         return newest == null ? 0 : Entries.stamp(newest.get(0).payload());
     }
 
-    /** @return the configuration in force */
+    /**
+     * @return the current configuration
+     */
     public Configuration configuration() {
         return repair.configuration(configurations.current());
     }
 
-    /** @return whether a leader is confirming that it still leads; reads that arrive now wait for the next round */
+    /**
+     * @return whether this leader is confirming its leadership for a batch of reads; reads that arrive now wait for the
+     *     next heartbeat round
+     */
     public boolean confirmsReads() {
         return role instanceof Leader leading && leading.reads.asks();
     }
 
     /**
-     * @return until when, in monotonic nanoseconds, a leader may answer reads without asking; in the past if it may not
+     * @return when the leader lease ends, in monotonic nanoseconds; a time in the past if this node has no lease
      */
     public long leaseUntil() {
         return role instanceof Leader leading ? leading.leaseUntil() : now - 1;
     }
 
     /**
-     * How far a peer's machine has come, as reported by the peer. Only known to the leader of a cluster that uses
-     * version 2 of the protocol.
+     * Returns the applied index that a peer has reported. It is only known to the leader of a cluster that uses version
+     * 2 of the protocol.
      *
      * @param peer store id
-     * @return how far; null if unknown
+     * @return the peer's report; null if unknown
      */
     public Message.@Nullable Applied appliedOf(long peer) {
         return role instanceof Leader leading ? leading.replication.appliedOf(peer) : null;
     }
 
     /**
-     * How far a peer's log is known to match and to be durable, for a leader.
+     * Returns the index up to which a peer's log is known to match this leader's log and to be durable.
      *
      * @param peer store id
      * @return the index; -1 if this node does not lead or does not know the peer
@@ -359,11 +391,11 @@ public final class Raft {
     }
 
     /**
-     * Whether a member is in touch with this leader: it has sent a first answer to some round of heartbeats within the
-     * longest election timeout, or there has been no time yet to find out.
+     * Whether a member is in contact with this leader: the member has answered a new heartbeat round within the maximum
+     * election timeout, or the leader has tracked it for less than that time.
      *
      * @param peer store id
-     * @return false if it is silent, or if this node does not lead
+     * @return false if the member is not responding, or if this node is not the leader
      */
     public boolean answers(long peer) {
         return role instanceof Leader leading && leading.replication.answers(peer);
@@ -405,7 +437,7 @@ public final class Raft {
         return configurations.mayCampaign(self, commit);
     }
 
-    /** Begins an election: with a pre-vote, unless the leader asked for it or nobody else votes. */
+    /** Begins an election, with a pre-vote unless the leader requested the election or this node is the only voter. */
     void campaign(boolean transfer) {
         leader = 0;
         recovering.ask();
@@ -432,7 +464,7 @@ public final class Raft {
     }
 
     void becomeLeader() {
-        repair.end(); // It was elected with the best log that there was.
+        repair.end(); // This node was elected with the most up-to-date log that exists, so no repair is pending.
         leader = self;
         Leader leading = new Leader(this);
         role = leading;
@@ -469,15 +501,15 @@ public final class Raft {
 
     private void sawTime(long stamp, long end) {
         stampEnd = Math.max(stampEnd, end);
-        // Not the end stamp, or replicated time would run further and further ahead in a busy cluster.
+        // Not the end timestamp, or replicated time would run further and further ahead in a busy cluster.
         timeAhead = Math.max(timeAhead, stamp - now);
     }
 
     /**
-     * The next entry's stamp. Replicated time follows the leader's wall clock, never goes back and never stands still.
-     * So a stamp is no earlier than any stamp in the log, and advances at least as fast as this node's monotonic clock
-     * has since it saw that one: a leader whose wall clock is slow carries on from there, at the pace of its monotonic
-     * clock.
+     * Returns the next entry's timestamp. Replicated time follows the leader's wall clock, never goes back and never
+     * stands still. A timestamp is therefore no earlier than any timestamp in the log, and advances at least as fast as
+     * this node's monotonic clock: a leader whose wall clock is behind continues from the newest timestamp in the log,
+     * at the pace of its monotonic clock.
      *
      * @param wallNanos the wall clock, nanoseconds since the epoch; 0 if it was not read
      */
@@ -501,11 +533,11 @@ public final class Raft {
         commit = Math.max(commit, index);
     }
 
-    /** A snapshot from another node is complete and on disk. */
+    /** Installs a snapshot from another node, once it is complete and on disk. */
     void installed(LogPosition position, Configuration configuration, long stamp) {
         if (position.index() > commit) {
             if (log.contains(position)) {
-                commit = position.index(); // What a snapshot covers is committed.
+                commit = position.index(); // All entries that a snapshot covers are committed.
             } else if (role instanceof Leader) {
                 throw new AssertionError("a leader lacks " + position + ", which is committed");
             } else {
@@ -521,8 +553,8 @@ public final class Raft {
     }
 
     /**
-     * Never returns the same value twice, whichever node leads in between, so a late answer is not mistaken for another
-     * one.
+     * Returns a new token for a read from disk. Tokens are never reused, even across terms, so a late result is not
+     * mistaken for the result of another read.
      */
     long nextToken() {
         return ++tokens;
@@ -533,8 +565,8 @@ public final class Raft {
     }
 
     /**
-     * The last entry that no peer which is making progress needs any more; {@link Long#MAX_VALUE} if there is no such
-     * peer.
+     * Returns the index of the last entry that none of the progressing peers still needs; {@link Long#MAX_VALUE} if no
+     * peer is making progress.
      */
     long lastUnneeded() {
         return role instanceof Leader leading ? leading.replication.lastUnneeded() : Long.MAX_VALUE;
@@ -554,7 +586,7 @@ public final class Raft {
                 + random.nextLong(settings.electionMaxNanos() - settings.electionMinNanos() + 1);
     }
 
-    /** The term's leader has other entries where this node's are committed. This node must stop. */
+    /** Thrown when the leader's entries conflict with entries that this node has committed. This node must stop. */
     public static final class CommittedEntriesLost extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -562,7 +594,7 @@ public final class Raft {
         public final long commit;
         /** The leader's term. */
         public final long term;
-        /** The first entry that the leader has another one for. */
+        /** The first index at which the leader has a different entry. */
         public final long from;
 
         CommittedEntriesLost(long commit, long term, long from) {
@@ -573,7 +605,10 @@ public final class Raft {
         }
     }
 
-    /** The machine can only be rebuilt from a snapshot that ends before the log begins. This node must stop. */
+    /**
+     * Thrown when the state machine can only be rebuilt from a snapshot that ends before the log begins. This node must
+     * stop.
+     */
     public static final class SnapshotLost extends RuntimeException {
         private static final long serialVersionUID = 1;
 

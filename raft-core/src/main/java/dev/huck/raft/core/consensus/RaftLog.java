@@ -9,17 +9,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the core knows of the log without touching a disk: the term of every index, the recent entries themselves, and
- * how much of the log is durable.
+ * The consensus core's in-memory view of the log: the term of every index, the recent entries themselves, and how much
+ * of the log is durable.
  *
- * <p>Pointers: {@code base ≤ synced ≤ persisted ≤ last}. {@code persisted} is what a node may vouch for at the cluster's
- * durability, {@code synced} what is on disk; at {@code HIGH} they are the same.
+ * <p>Indexes: {@code base ≤ synced ≤ persisted ≤ last}. A node may acknowledge entries up to {@code persisted} at the
+ * cluster's durability level, and entries up to {@code synced} are on disk; at {@code HIGH} the two are the same.
  */
 final class RaftLog {
     private static final int UNSYNCED_MARKS = 64;
     /**
-     * Bytes of entries to keep although nobody is waiting for them: a message to a peer may get lost, and a new leader
-     * is asked for the newest entries.
+     * Bytes of entries that stay cached even after they were applied and sent to all peers: a message to a peer may get
+     * lost, and a new leader is asked for the newest entries.
      */
     private static final long KEPT_WHEN_DONE = 1 << 20;
 
@@ -33,7 +33,7 @@ final class RaftLog {
     private long cachedBytes;
     private LogPosition base;
     private long last;
-    /** The same with its term, which is asked for many times in every turn. */
+    /** The last index together with its term, cached because it is needed many times in every event-loop iteration. */
     private LogPosition end;
 
     private long persisted;
@@ -41,7 +41,7 @@ final class RaftLog {
     /** Size of the largest entry so far. */
     private long largest;
 
-    /** A write under way, and the last index that is durable once it and all writes before it are. */
+    /** A write in progress, and the last index that is durable once this write and all earlier writes are. */
     private record Mark(long sequence, long index, long since) {}
 
     RaftLog(LogPosition base, long cacheBytes) {
@@ -54,12 +54,12 @@ final class RaftLog {
         terms.append(base.index(), base.term());
     }
 
-    /** Takes an entry that the store already holds. */
+    /** Adds an entry that is already in the log store, while the node starts. */
     void load(LogEntry entry) {
         append(entry);
         persisted = last;
         synced = last;
-        evict(0); // All of it still has to be applied.
+        evict(0); // None of the loaded entries has been applied yet.
     }
 
     LogPosition base() {
@@ -97,14 +97,14 @@ final class RaftLog {
         return knowsTerm(position.index()) && terms.at(position.index()) == position.term();
     }
 
-    /** Whether this log would accept a leader whose log ends at the given position (Raft §5.4.1). */
+    /** Whether a log that ends at the given position is at least as up to date as this log (Raft §5.4.1). */
     boolean isUpToDate(LogPosition other) {
         return !Entries.isNewer(last(), other);
     }
 
     /**
-     * Where a leader should try next if its entry at an index has another term than this log's: the faster
-     * back-tracking of Raft §5.3.
+     * Returns where a leader should probe next when its previous entry does not match this log: the faster backtracking
+     * of Raft §5.3.
      */
     LogPosition conflictHint(LogPosition previous) {
         long index = Math.min(previous.index(), last);
@@ -145,7 +145,7 @@ final class RaftLog {
         end = new LogPosition(last, termAt(last));
         persisted = Math.min(persisted, last);
         synced = Math.min(synced, last);
-        // A write under way no longer counts for entries that are rewritten (no ABA problem).
+        // A write in progress no longer counts for entries that are rewritten (this avoids an ABA problem).
         limit(unpersisted, last);
         limit(unsynced, last);
     }
@@ -174,8 +174,8 @@ final class RaftLog {
     }
 
     /**
-     * The index up to which the log may be compacted once a snapshot covers it and a tail is kept; the base's index if
-     * nothing can be.
+     * Returns the index up to which the log may be compacted, given the index that snapshots cover and the size of the
+     * tail to keep; the base's index if no entry can be compacted.
      */
     long compactable(long covered, long tailBytes) {
         return Math.max(base.index(), Math.min(Math.min(covered, persisted), sizes.indexKeeping(tailBytes)));
@@ -193,27 +193,30 @@ final class RaftLog {
         evictThrough(through);
     }
 
-    /** A write has been issued that brings the stored log to its present end. */
+    /** Records that a write has been issued that brings the stored log up to the current last entry. */
     void writing(long sequence, long now) {
         Mark mark = new Mark(sequence, last, now);
         unpersisted.addLast(mark);
         if (unsynced.size() >= UNSYNCED_MARKS) {
-            unsynced.removeLast(); // Where syncs are rare or never come, the next one counts for all of these.
+            unsynced.removeLast(); // When syncs are rare or never happen, merge the newest writes: the next sync covers them all.
         }
         unsynced.addLast(mark);
     }
 
-    /** Since when a write has been under way; {@code now} if none is. */
+    /** Returns when the oldest unfinished write was issued; {@code now} if there is none. */
     long writingSince(long now) {
         return unpersisted.isEmpty() ? now : unpersisted.getFirst().since;
     }
 
-    /** Bytes that the disk may have to handle before it answers a read: that of an entry, after what is being written. */
+    /**
+     * Returns the bytes that the disk may have to handle before it completes a read: the current write plus the largest
+     * entry.
+     */
     long mostToRead() {
         return largest + writingBytes();
     }
 
-    /** Size of that write in bytes. */
+    /** Returns the size in bytes of the oldest unfinished write. */
     long writingBytes() {
         long bytes = 0;
         long through = unpersisted.isEmpty() ? 0 : unpersisted.getFirst().index;
@@ -240,7 +243,8 @@ final class RaftLog {
     }
 
     /**
-     * Entries from memory: up to an index and a number of bytes, but at least one; null if the first is not in memory.
+     * Returns cached entries up to an index and a number of bytes, but at least one entry; null if the first entry is
+     * not cached.
      */
     @Nullable
     List<LogEntry> slice(long from, long through, long maxBytes) {
@@ -263,8 +267,8 @@ final class RaftLog {
     }
 
     /**
-     * The leading part, up to an index, of entries read from the store a while ago that the log still holds: since
-     * then, others may have been truncated and rewritten.
+     * Returns the leading entries, up to an index, that the log still contains. The entries were read from the log
+     * store a while ago, and some may have been truncated and rewritten since.
      */
     List<LogEntry> stillHeld(List<LogEntry> entries, long through) {
         int end = 0;
@@ -277,12 +281,12 @@ final class RaftLog {
         return entries.subList(0, end);
     }
 
-    /** Bytes of the entries in memory, by the running count. */
+    /** Bytes of the cached entries, according to the running counter. */
     long cachedBytes() {
         return cachedBytes;
     }
 
-    /** The same, recounted from what is there. */
+    /** Recomputes {@link #cachedBytes} from the cached entries instead of the running counter. */
     long cachedBytesAnew() {
         long bytes = 0;
         for (int i = cacheStart; i < cache.size(); i++) {
@@ -297,10 +301,11 @@ final class RaftLog {
     }
 
     /**
-     * Drops old entries from memory, but never one that is not in the store yet.
+     * Evicts old entries from the cache, but never an entry that is not in the log store yet.
      *
-     * @param done everything that needs entries up to here has had them, so only a few of those are kept. Kept longer,
-     *     they would outlive the young generation of the JVM's heap, where they cost next to nothing
+     * @param done entries up to this index have been passed to the state machine and the peers, so only a few of them
+     *     are kept. If they were kept longer, they would outlive the young generation of the JVM's heap, where they
+     *     cost next to nothing
      */
     void evict(long done) {
         while (cacheStart < cache.size()) {

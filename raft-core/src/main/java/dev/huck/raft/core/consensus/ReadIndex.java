@@ -14,7 +14,10 @@ import java.util.Map;
  * including those of other nodes. Rounds are numbered by the leader, never by the caller.
  */
 final class ReadIndex {
-    /** The most that may wait. Beyond that, this node's clients are told that it is busy, and other nodes ask again. */
+    /**
+     * The maximum number of pending reads. Beyond that, this node's clients get a busy error, and other nodes repeat
+     * their requests.
+     */
     static final int MOST = 4096;
 
     private final Leader leading;
@@ -23,7 +26,9 @@ final class ReadIndex {
     private long askedRound;
     private long askedIndex;
 
-    /** What is waiting: this node's batches, and other nodes with the token of their newest request. */
+    /**
+     * Reads that wait for a read index: this node's batches, and other nodes with the token of their newest request.
+     */
     private static final class Readers {
         final List<Long> batches = new ArrayList<>();
         final Map<Long, Long> peers = new LinkedHashMap<>();
@@ -50,7 +55,8 @@ final class ReadIndex {
     }
 
     /**
-     * Another node asks for its clients. It has one request under way at a time, so one slot for each node is enough.
+     * Queues another node's request for a read index. Each node has one request in flight at a time, so one slot per
+     * node is enough.
      */
     void add(ReadIndexRequest request) {
         if (held() < MOST || waiting.peers.containsKey(request.from())) {
@@ -59,19 +65,22 @@ final class ReadIndex {
     }
 
     /**
-     * How many are waiting. They wait until the term has opened, for as long as nobody answers, and even when their
-     * clients have given up.
+     * Returns the number of pending reads. Reads stay pending until the term's first entry is committed and a quorum
+     * has replied, even when their clients have given up.
      */
     int held() {
         return waiting.size() + asked.size();
     }
 
-    /** Whether a round is under way. Reads that arrive now wait for the next one. */
+    /** Whether a heartbeat round for reads is in progress. Reads that arrive now wait for the next round. */
     boolean asks() {
         return !asked.isEmpty();
     }
 
-    /** Opens a round for the waiting reads, unless one is under way or the term is not open yet. */
+    /**
+     * Starts a heartbeat round for the waiting reads, unless a round is in progress or the term's first entry is not
+     * committed yet.
+     */
     void flush() {
         if (waiting.isEmpty() || !asked.isEmpty() || !leading.hasOpened()) {
             return;
@@ -92,12 +101,12 @@ final class ReadIndex {
             }
             asked.peers.forEach(
                     (peer, token) -> raft.send(new ReadIndexReply(raft.self, peer, raft.term, token, askedIndex)));
-            // The next round starts at the end of the turn and includes the reads that arrive in this turn.
+            // The next round starts at the end of this event-loop iteration and includes the reads that arrive in it.
             asked = new Readers();
         }
     }
 
-    /** Other nodes find out from the new term. */
+    /** Rejects this node's pending reads. Other nodes reject their own reads when they see the new term. */
     void reject() {
         for (Readers readers : List.of(asked, waiting)) {
             for (long batch : readers.batches) {

@@ -21,7 +21,10 @@ import dev.huck.raft.core.message.Message.SnapshotReply;
 import dev.huck.raft.core.message.Message.TimeoutNow;
 import dev.huck.raft.core.message.Message.VoteReply;
 
-/** Takes the messages of peers: enters a newer term first (Raft §5.1), then hands each to the part that it is for. */
+/**
+ * Dispatches messages from peers: first adopts a newer term (Raft §5.1), then passes each message to the component that
+ * handles it.
+ */
 final class Receiver implements Message.Handler {
     private final Raft raft;
 
@@ -32,7 +35,7 @@ final class Receiver implements Message.Handler {
     void receive(Message message) {
         if (message.term() > raft.term && message.movesTerm()) {
             if (message instanceof RequestVote ask && !ask.transfer() && raft.voter.isLeaderAlive()) {
-                return; // Dissertation §4.2.3: a server that hears its leader is not disturbed, and no term is adopted.
+                return; // Dissertation §4.2.3: a server that is in contact with its leader ignores the vote request and does not adopt its term.
             }
             raft.becomeFollower(message.term());
         }
@@ -58,7 +61,10 @@ final class Receiver implements Message.Handler {
         }
     }
 
-    /** Whether what others know to be committed tells a candidate that it votes no more: logs that agree there agree before. */
+    /**
+     * Whether a position that another node knows to be committed proves to this candidate that it is no longer a voter.
+     * Logs that agree at that position also agree on the configuration entry before it.
+     */
     private boolean endsDoubt(LogPosition committed) {
         return !raft.configuration().isVoter(raft.self)
                 && committed.index() >= raft.configuration().index()
@@ -84,7 +90,7 @@ final class Receiver implements Message.Handler {
                 && raft.configuration().isVoter(raft.self)
                 && !raft.recovering.isActive()
                 && !raft.repair.isActive()
-                && !raft.applying.isDistrusted()) { // Else it would only hand leadership on in turn.
+                && !raft.applying.isDistrusted()) { // A node with a suspect state machine would only pass the leadership on again.
             raft.campaign(true);
         }
     }
@@ -137,7 +143,7 @@ final class Receiver implements Message.Handler {
         }
     }
 
-    /** Tells a leader of an earlier term that there is a later one. */
+    /** Rejects a message from a leader of an earlier term, which tells that leader about the current term. */
     private void refuse(long leader, long stream, long round) {
         raft.send(new AppendReply(
                 raft.self, leader, raft.term, stream, round, false, 0, 0, raft.log.last(), raft.recovering.nonce()));
@@ -157,7 +163,7 @@ final class Receiver implements Message.Handler {
         raft.remoteReads.answered(reply);
     }
 
-    // ---- nodes that have lost something
+    // ---- recovery from lost entries
 
     @Override
     public void on(CatchUp answer) {

@@ -17,44 +17,46 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node must not do while it may have forgotten what it acknowledged, and how that state ends.
+ * Keeps a node from voting while it may have lost entries that it acknowledged, and decides when that recovery ends.
  *
- * <p>An acknowledgement is a promise not to elect a node that lacks the entry. A node that may have forgotten promises
- * keeps all of them by not electing anybody, until a leader of its own term or a later one has given back what it
- * promised: everything that such a leader had in its log at some moment after this node's start. A random number that
- * the node draws after its start and the leader returns proves that moment, since nothing that the leader said before
- * the crash contains the number.
+ * <p>An acknowledgement is a promise not to elect a node that lacks the entry. A node that may have lost acknowledged
+ * entries keeps all such promises by not voting at all, until a leader of its own term or a later one has sent it every
+ * entry that the leader had at some moment after this node's start. A nonce proves that moment: the node draws it after
+ * its start and the leader returns it, so no message that the leader sent before the crash contains it.
  *
  * <p>If so many voters lost power that the others are not a quorum, there would never be a leader again. Only then, and
- * only once every voter has been heard, are the promises given up, and the best log of all is elected. Every voter is
- * asked twice, the second time after all have answered the first. A voter that was recovering both times, in the same
- * run, was recovering when the second round began; so all of them were recovering at the same moment. The answers of a
- * single round could add up to a majority of machines that lost power one after the other, each after the previous one
- * had recovered.
+ * only once every voter has replied, the voters give up their promises and elect the node with the most up-to-date log.
+ * Every voter is queried twice, the second time after all have answered the first query. A voter that was recovering
+ * both times, without a restart in between, was recovering when the second round began; so all such voters were
+ * recovering at the same moment. The replies of a single round could add up to a majority of nodes that lost power one
+ * after the other, each after the previous one had recovered.
  */
 final class Recovering {
     private final Raft raft;
-    /** Identifies this start of the node in its answers to queries. */
+    /** A random number that identifies this run of the node in its replies to recovery queries. */
     private final long run;
 
     private Loss loss;
-    /** The number that the leader of {@code nonceTerm} has to return; 0 if there is nothing to recover. */
+    /** The nonce that the leader of {@code nonceTerm} has to return; 0 if this node is not recovering. */
     private long nonce;
 
     private long nonceTerm;
-    /** The leader's last entry when it had received the nonce; negative until it has answered. */
+    /** The leader's last index at the time it received the nonce; negative until the leader has replied. */
     private long target = -1;
 
     private boolean ending;
 
-    /** The round of queries under way, and the answers to the one before, if that one is complete. */
+    /**
+     * The nonce of the current round of recovery queries, its replies, and the replies to the previous round if that
+     * round is complete.
+     */
     private long query;
 
     private Map<Long, QueryReply> answers = new TreeMap<>();
     private @Nullable Map<Long, QueryReply> before;
     /**
-     * The end of the best log of all; null until all voters have been heard, or if those that have forgotten nothing
-     * are a quorum.
+     * The end of the most up-to-date log among the voters; null until all voters have replied, or if the voters that
+     * lost nothing are a quorum.
      */
     private @Nullable LogPosition best;
 
@@ -81,14 +83,14 @@ final class Recovering {
         return loss != Loss.NONE;
     }
 
-    /** Sent with every answer to a leader; 0 says that this node is not recovering. */
+    /** Returns the nonce that is sent with every reply to a leader; 0 means that this node is not recovering. */
     long nonce() {
         return nonce;
     }
 
     // ---- catching up with a leader
 
-    /** The term's leader has been heard, so there is no need to do without one. */
+    /** Called on contact with the current leader: discards the replies collected for recovering without a leader. */
     void heardLeader() {
         if (!isActive()) {
             return;
@@ -97,7 +99,7 @@ final class Recovering {
             forgetAnswers();
         }
         if (nonceTerm != raft.term) {
-            // Another leader has to return a number of its own.
+            // The leader of a new term has to return a new nonce.
             nonceTerm = raft.term;
             nonce = fresh();
             target = -1;
@@ -114,14 +116,17 @@ final class Recovering {
         }
     }
 
-    /** Up to here the log is known to equal that of the term's leader. */
+    /** Ends the recovery if the log is known to match the current leader's log up to the recovery target. */
     void verified(long index) {
         if (target >= 0 && nonceTerm == raft.term && index >= target) {
             end();
         }
     }
 
-    /** This node was elected with the best log of all: there is nobody to catch up with. */
+    /**
+     * Ends the recovery because this node was elected with the most up-to-date log, so there is no node to catch up
+     * with.
+     */
     void elected() {
         if (isActive()) {
             end();
@@ -135,7 +140,7 @@ final class Recovering {
         }
     }
 
-    /** The whole log is synced, and it is on record that this node is no longer recovering. */
+    /** Called when the whole log is synced and the node file records that this node is no longer recovering. */
     void ended() {
         loss = Loss.NONE;
         nonce = 0;
@@ -143,9 +148,12 @@ final class Recovering {
         forgetAnswers();
     }
 
-    // ---- doing without one
+    // ---- recovering without a leader
 
-    /** Whether the promises are given up in favour of the best log that there is. */
+    /**
+     * Whether this node has accepted the possible loss of acknowledged entries, and votes for the most up-to-date log
+     * that remains.
+     */
     boolean hasGivenUp() {
         return best != null;
     }
@@ -158,7 +166,9 @@ final class Recovering {
         return mayVoteFor(raft.log.last());
     }
 
-    /** No leader is heard: asks the voters that have not answered yet, if that can lead to anything. */
+    /**
+     * Called when there is no contact with a leader: after a power loss, queries the voters that have not replied yet.
+     */
     void ask() {
         if (!isActive()) {
             return;
@@ -197,7 +207,8 @@ final class Recovering {
     }
 
     /**
-     * The newest configuration known to any node that answered: this node may have missed one that is in force there.
+     * Returns the newest configuration known to any node that replied: this node may have missed a configuration that
+     * is current on another node.
      */
     private Configuration newest() {
         Configuration newest = raft.configuration();
@@ -242,7 +253,7 @@ final class Recovering {
             return;
         }
         if (answer.hearsLeader()) {
-            forgetAnswers(); // This node will hear that leader too, or one that replaces it.
+            forgetAnswers(); // This node will hear from that leader too, or from its successor.
             return;
         }
         answers.put(answer.from(), answer);
@@ -269,16 +280,19 @@ final class Recovering {
         }
     }
 
-    /** The configurations here and at those that answered: any of them may need this node's vote to elect a leader. */
+    /**
+     * Returns the configurations of this node and of the nodes that replied: any of them may need this node's vote to
+     * elect a leader.
+     */
     private Stream<Configuration> inForce() {
         return Stream.concat(
                 Stream.of(raft.configuration()), answers.values().stream().map(QueryReply::configuration));
     }
 
     /**
-     * The end of the best log of all. If a quorum of the newest configuration has forgotten nothing, then only theirs count:
-     * one of them has all that was committed. What a node that is being removed has beyond that was not, and nobody could be
-     * elected if that counted.
+     * Returns the end of the most up-to-date log. If the voters that lost nothing are a quorum of the newest
+     * configuration, only their logs count, because one of them has all committed entries. Further entries on a node
+     * that is being removed were not committed, and no node could be elected if they counted.
      */
     private LogPosition best() {
         Configuration newest = newest();

@@ -7,9 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Linearizable reads on a node that does not lead. It asks the leader for a read index, with one request for all
- * waiting reads. A request belongs to one leader of one term and is given up together with it. A lost request is sent
- * again unchanged, so its answer, however late, was confirmed after every read that it serves had arrived.
+ * Linearizable reads on a node that is not the leader. The node asks the leader for a read index, with one request for
+ * all waiting reads. A request belongs to one leader in one term, and its reads are rejected when the leader or term
+ * changes. A lost request is sent again unchanged, so its reply, however late, was confirmed after every read that it
+ * serves had arrived.
  */
 final class RemoteReads {
     private final Raft raft;
@@ -32,12 +33,18 @@ final class RemoteReads {
         }
     }
 
-    /** How many are waiting. A leader that is heard but never answers keeps them waiting. */
+    /**
+     * Returns the number of pending reads. Reads stay pending as long as the leader sends heartbeats but does not
+     * reply.
+     */
     int held() {
         return waiting.size() + asked.size();
     }
 
-    /** The end of a turn. */
+    /**
+     * At the end of an event-loop iteration, requests a read index for the waiting reads, or rejects them if there is
+     * no leader to ask.
+     */
     void flush() {
         if (asked.isEmpty() && waiting.isEmpty()) {
             return;
@@ -84,7 +91,7 @@ final class RemoteReads {
 
     void answered(ReadIndexReply reply) {
         if (asked.isEmpty() || reply.token() != token || reply.term() != askedTerm) {
-            return; // An answer to an earlier round: it was confirmed before these reads arrived.
+            return; // A reply to an earlier request: its read index was confirmed before these reads arrived.
         }
         for (long batch : asked) {
             raft.outbox.add(new Effect.ReadReady(batch, reply.index()));

@@ -28,13 +28,16 @@ final class Replication {
     /** Election timeouts without progress after which another member is asked to send the snapshot. */
     private static final long SOURCE_TIMEOUTS = 2;
     /**
-     * The same while the source is still reading the snapshot, which it reads and verifies whole before it sends the
-     * first piece.
+     * Election timeouts without progress that are allowed while the sending member is still reading the snapshot, which
+     * it verifies completely before it sends the first chunk.
      */
     private static final long READING_TIMEOUTS = 10;
 
     private final Raft raft;
-    /** By store id. A list, because every answer asks for several of them, and there are only a few. */
+    /**
+     * The peers, sorted by store id. A list is used because there are only a few peers, and every reply looks up
+     * several of them.
+     */
     private final List<Progress> peers = new ArrayList<>();
 
     private final long[] roundSentAt = new long[ROUNDS];
@@ -51,10 +54,10 @@ final class Replication {
         followConfiguration();
     }
 
-    /** Peers are added and removed with the configuration in force. */
+    /** Adds and removes peers so that they match the current configuration. */
     private void followConfiguration() {
         Configuration configuration = raft.configuration();
-        // A member that leaves is still told about it, until that is committed.
+        // A member that is being removed still receives entries until its removal is committed.
         boolean committed = configuration.index() <= raft.commit;
         if (configuration.equals(known) && committed == knownCommitted) {
             return;
@@ -82,25 +85,31 @@ final class Replication {
         return null;
     }
 
-    /** The number contains the term, so an answer to an earlier leadership is never mistaken for one to this. */
+    /**
+     * Returns a new stream id. The id contains the term, so a reply from an earlier term is never mistaken for a reply
+     * in this term.
+     */
     private long newStream() {
         return (raft.term << 24) | ++streams;
     }
 
-    /** Up to where what a peer has counts; nothing new while it is recovering. */
+    /**
+     * Returns the index up to which a peer's log counts towards a commit; the index does not advance while the peer is
+     * recovering.
+     */
     long matchOf(long peer) {
         Progress progress = progressOf(peer);
         return progress == null ? -1 : progress.acknowledged;
     }
 
-    /** How far a peer's machine has come, as reported by the peer; null if it has not reported that. */
+    /** Returns the applied index that a peer has reported; null if the peer has not reported it. */
     @Nullable
     Applied appliedOf(long peer) {
         Progress progress = progressOf(peer);
         return progress == null ? null : progress.applied;
     }
 
-    /** Whether a peer is in touch and lacks only entries that came within the last election timeout. */
+    /** Whether a peer is responding and lacks only entries that were appended within the last election timeout. */
     boolean isCaughtUp(long peer) {
         Progress progress = progressOf(peer);
         long within = raft.settings().electionMinNanos();
@@ -113,7 +122,8 @@ final class Replication {
     }
 
     /**
-     * Whether a voter's acknowledgements count: it has answered this round or a later one, and was not recovering then.
+     * Whether a voter's acknowledgements count: the voter has answered this heartbeat round or a later one, and was not
+     * recovering then.
      */
     boolean isFit(long voter, long sinceRound) {
         if (voter == raft.self) {
@@ -125,7 +135,7 @@ final class Replication {
 
     // ---- contact
 
-    /** Opens a round and sends a heartbeat to every peer. */
+    /** Starts a new heartbeat round, sends a heartbeat to every peer, and returns the round's number. */
     long heartbeat() {
         followConfiguration();
         round++;
@@ -143,12 +153,12 @@ final class Replication {
         return round;
     }
 
-    /** The newest round that was opened. */
+    /** Returns the number of the newest heartbeat round. */
     long newestRound() {
         return round;
     }
 
-    /** The newest round that a quorum has confirmed. */
+    /** Returns the newest heartbeat round that a quorum has confirmed. */
     long confirmedRound() {
         return raft.configuration().quorumValue(member -> {
             Progress progress = progressOf(member);
@@ -156,7 +166,7 @@ final class Replication {
         });
     }
 
-    /** When the newest round that a quorum has confirmed was sent. */
+    /** Returns when the leader sent the newest heartbeat round that a quorum has confirmed. */
     long confirmedAt() {
         long confirmed = Math.min(confirmedRound(), round);
         if (confirmed <= 0 || round - confirmed >= ROUNDS) {
@@ -165,14 +175,18 @@ final class Replication {
         return sentAt(confirmed);
     }
 
-    /** When a round was sent. For a round that is too old to be remembered, when the oldest remembered one was sent. */
+    /**
+     * Returns when a heartbeat round was sent. For a round that is too old to be remembered, returns when the oldest
+     * remembered round was sent.
+     */
     private long sentAt(long sent) {
         return roundSentAt[(int) (Math.max(sent, round - ROUNDS + 1) % ROUNDS)];
     }
 
     /**
-     * Whether a quorum is in touch. Each member must have answered a new round recently, and the round that it answered
-     * must not be too old: otherwise late answers alone could keep a leader in office that no longer reaches anybody.
+     * Whether the leader is in contact with a quorum. Each member must have answered a new heartbeat round recently,
+     * and that round must not be too old: otherwise delayed replies alone could keep a leader in office that no longer
+     * reaches any peer.
      */
     boolean hasQuorum() {
         long shortest = raft.settings().electionMinNanos() + raft.burden.patience();
@@ -185,8 +199,8 @@ final class Replication {
     }
 
     /**
-     * The best voter to hand leadership to: the most up to date of those that answer and have not declined; 0 if there
-     * is none.
+     * Returns the best target for a leadership transfer: the most up-to-date voter that responds and has not declined;
+     * 0 if there is none.
      */
     long mostUpToDateVoter(Set<Long> declined) {
         long best = 0;
@@ -201,8 +215,9 @@ final class Replication {
     }
 
     /**
-     * Of the voters that may take over, the one whose machine is furthest beyond an index; 0 if none is beyond it. One that does
-     * not report its machine, as in protocol 1, is assumed to be one entry ahead.
+     * Of the voters that may take over the leadership, returns the one whose applied index is furthest beyond the given
+     * index; 0 if none is beyond it. A voter that does not report its applied index, as in protocol 1, is assumed to be
+     * one entry ahead.
      */
     long voterAheadOf(long index) {
         Progress best = null;
@@ -219,7 +234,7 @@ final class Replication {
         return best == null ? 0 : best.peer;
     }
 
-    /** Whether leadership may be handed to a peer: it votes, it answers, and it is not recovering. */
+    /** Whether leadership may be transferred to a peer: the peer is a voter, responds, and is not recovering. */
     boolean mayTakeOver(long store) {
         Progress peer = progressOf(store);
         Member member = raft.configuration().member(store);
@@ -230,7 +245,7 @@ final class Replication {
                 && silentFor(peer) < raft.settings().electionMinNanos();
     }
 
-    /** The most bytes in flight to any one peer, as {@code bytes} measures them. */
+    /** Returns the largest number of bytes in flight to any one peer, as {@code bytes} measures them. */
     long fullestWindow(ToLongFunction<Progress> bytes) {
         long most = 0;
         for (Progress peer : peers) {
@@ -239,7 +254,7 @@ final class Replication {
         return most;
     }
 
-    /** The most messages in flight to any one peer. */
+    /** Returns the largest number of messages in flight to any one peer. */
     int mostMessages() {
         int most = 0;
         for (Progress peer : peers) {
@@ -250,7 +265,10 @@ final class Replication {
 
     // ---- appends
 
-    /** Whether each peer that follows the log was told how much of its own is committed. */
+    /**
+     * Whether every peer that is replicating normally has been sent the commit index, as far as that peer's log
+     * reaches.
+     */
     boolean hasAnnounced(long commit) {
         for (int i = 0; i < peers.size(); i++) {
             Progress peer = peers.get(i);
@@ -261,7 +279,7 @@ final class Replication {
         return true;
     }
 
-    /** Sends as much as the windows allow. */
+    /** Sends as many entries to each peer as its flow-control window allows. */
     void flush() {
         followConfiguration();
         for (Progress peer : peers) {
@@ -293,7 +311,7 @@ final class Replication {
         }
     }
 
-    /** Takes log entries that were read from the store. Tokens below zero belong to this class. */
+    /** Handles entries that were read from the log store for a peer. This class uses negative read tokens. */
     void read(Event.EntriesRead read) {
         for (Progress peer : peers) {
             if (peer.reading == read.token()) {
@@ -310,7 +328,9 @@ final class Replication {
         }
     }
 
-    /** This node was paused: answers that arrive now say nothing about how long a peer takes. */
+    /**
+     * Restarts the peers' reply timers after a process pause, because the pause would distort the measured reply times.
+     */
     void distrustTime() {
         peers.forEach(peer -> peer.movedAt = raft.now);
     }
@@ -325,8 +345,8 @@ final class Replication {
             bytes += entry.cost();
         }
         if (bytes > raft.limits.windowBytes() && !peer.inflight.isEmpty()) {
-            // A peer has room for something larger than a window only while nothing else is waiting there; else it
-            // would be dropped.
+            // A peer accepts a message larger than the window only while no other message is queued there; otherwise it
+            // drops the message.
             peer.alone = peer.next;
             return;
         }
@@ -348,19 +368,19 @@ final class Replication {
     }
 
     private void sendAppend(Progress peer, LogPosition previous, List<LogEntry> entries) {
-        // Heartbeats are frequent enough for this, while entries also go to a node that was downgraded and answers only
-        // now and then.
+        // Only heartbeats carry the applied index. They are frequent enough, and entries must also reach a node that
+        // was downgraded and replies only now and then.
         Applied applied = entries.isEmpty() && speaksTwo(peer) ? raft.applying.digest() : null;
-        // A heartbeat may overtake entries, and then commits none of them.
+        // A heartbeat may overtake entries, and then does not commit those entries on the peer.
         peer.announced = Math.min(raft.commit, Math.max(peer.match, previous.index() + entries.size()));
         raft.send(new Append(
                 raft.self, peer.peer, raft.term, peer.stream, round, previous, entries, raft.commit, applied));
     }
 
     /**
-     * No peer is sent what it would not understand. The configuration tells what that is, but a node may have been
-     * downgraded since, and only a quorum that understands its leader can correct the configuration. So a silent peer
-     * is addressed in version 1.
+     * Whether messages to a peer may use protocol version 2. The configuration lists each member's versions, but a node
+     * may have been downgraded since, and only a quorum that understands its leader can correct the configuration. So
+     * an unresponsive peer is addressed in version 1.
      */
     private boolean speaksTwo(Progress peer) {
         return allSpeakTwo() && silentFor(peer) < raft.settings().electionMinNanos() / 2;
@@ -373,7 +393,7 @@ final class Replication {
     void appendReply(AppendReply reply) {
         Progress peer = progressOf(reply.from());
         if (peer == null || reply.stream() != peer.stream) {
-            return; // Of another stream: it says nothing about this one.
+            return; // The reply belongs to another replication stream and says nothing about the current one.
         }
         recovers(peer, reply.round(), reply.nonce());
         answered(peer, reply.round());
@@ -384,7 +404,7 @@ final class Replication {
             long agreed = reply.hint().index() < raft.log.base().index()
                     ? reply.hint().index()
                     : raft.log.agreementAtMost(reply.hint());
-            peer.match = Math.min(peer.match, agreed); // What it reports now is what it has.
+            peer.match = Math.min(peer.match, agreed); // Trust the peer's latest report, even if it is lower than the match index so far.
             peer.acknowledged = Math.min(peer.acknowledged, agreed);
             peer.probe(newStream(), agreed + 1);
             return;
@@ -398,7 +418,10 @@ final class Replication {
         }
     }
 
-    /** What a recovering peer holds is used to bring it up to date, but does not count towards a commit. */
+    /**
+     * Records a peer's match index. A recovering peer's match index is used to bring it up to date, but does not count
+     * towards a commit.
+     */
     private void matched(Progress peer, long match, long nonce) {
         peer.matched(match, raft.now);
         if (nonce == 0) {
@@ -407,7 +430,7 @@ final class Replication {
     }
 
     /**
-     * Tells a recovering peer how far it has to catch up: to the end of the log at this moment, which is after the
+     * Sends a recovering peer its recovery target: the end of the leader's log at this moment, which is after the
      * peer's start.
      */
     private void recovers(Progress peer, long ofRound, long nonce) {
@@ -418,11 +441,14 @@ final class Replication {
             raft.send(new CatchUp(raft.self, peer.peer, raft.term, nonce, raft.log.lastIndex()));
         }
         if (ofRound >= peer.round) {
-            peer.nonce = nonce; // An older answer may have been sent before the restart that made the peer recover.
+            peer.nonce = nonce; // Ignore the nonce of an older reply, which may have been sent before the restart that made the peer recover.
         }
     }
 
-    /** A second answer to the same round proves nothing: it was delayed, or is a duplicate. */
+    /**
+     * Records a peer's first reply to a heartbeat round. A second reply to the same round proves nothing: it was
+     * delayed, or is a duplicate.
+     */
     private void answered(Progress peer, long answeredRound) {
         if (answeredRound > peer.round && answeredRound <= round) {
             peer.round = answeredRound;
@@ -435,7 +461,7 @@ final class Replication {
         return raft.now - peer.answeredAt;
     }
 
-    /** Treats messages that have gone unanswered for too long as lost, and sends again. */
+    /** Treats messages that have gone unacknowledged for too long as lost, and sends them again. */
     void resend() {
         long patience = raft.settings().electionMinNanos() / 2;
         for (Progress peer : peers) {
@@ -454,9 +480,9 @@ final class Replication {
                 }
                 if (peer.snapshotOffset == 0
                         || peer.snapshot.index() < raft.log.base().index()) {
-                    peer.restartSnapshot(); // The source has no snapshot, or the peer would need a newer one by now.
+                    peer.restartSnapshot(); // The sending member has no snapshot, or the peer needs a newer snapshot by now.
                     if (peer.source == raft.self && !peer.readingChunk) {
-                        peer.source = source(peer); // It may have been silent when the source was last chosen.
+                        peer.source = source(peer); // Choose again: the peer may have been unresponsive when the source was last chosen.
                     }
                 }
                 readChunk(peer);
@@ -467,8 +493,8 @@ final class Replication {
     // ---- snapshots
 
     /**
-     * The last entry that no peer needs any more, considering its log or the snapshot that it is receiving. Only peers
-     * that answer and make progress count: the others would let the log grow forever.
+     * Returns the index of the last entry that no peer needs any more, considering each peer's log or the snapshot that
+     * it is receiving. Only peers that respond and make progress count: the others would let the log grow forever.
      *
      * @return an index; {@link Long#MAX_VALUE} if there is no such peer
      */
@@ -484,7 +510,7 @@ final class Replication {
         return needed;
     }
 
-    /** Whether a member is in touch, as far as can be known yet. */
+    /** Whether a member has responded within the maximum election timeout. A newly added peer counts as responsive. */
     boolean answers(long peer) {
         Progress progress = progressOf(peer);
         return peer == raft.self || (progress != null && answers(progress));
@@ -521,8 +547,8 @@ final class Replication {
     }
 
     /**
-     * Chooses the sender of a snapshot: preferably a learner rather than a voter, then the member that is sending the
-     * fewest, and this leader itself only as a last resort.
+     * Chooses the member that sends a snapshot to a peer: preferably a learner rather than a voter, then the member
+     * that is sending the fewest snapshots, and this leader itself only as a last resort.
      */
     private long source(Progress peer) {
         if (!raft.snapshotsFromMembers || !speaksTwo(peer)) {
@@ -546,7 +572,7 @@ final class Replication {
                 && speaksTwo(member);
     }
 
-    /** Whether a member answers but writes nothing: its disk may hang, and then it can't read a snapshot either. */
+    /** Whether a member responds but stores no entries: its disk may hang, and then it can't read a snapshot either. */
     private boolean isStalled(Progress member) {
         return !member.inflight.isEmpty()
                 && raft.now - member.movedAt > SOURCE_TIMEOUTS * raft.settings().electionMaxNanos();
@@ -559,7 +585,7 @@ final class Replication {
                 .count();
     }
 
-    /** Whether the source of a peer's snapshot is in touch, and has not taken too long. */
+    /** Whether the member that sends a peer's snapshot is responding, and the transfer has not stalled for too long. */
     private boolean getsOn(Progress peer) {
         Progress source = progressOf(peer.source);
         long timeout = raft.settings().electionMaxNanos();
@@ -600,7 +626,7 @@ final class Replication {
         peer.readingChunk = false;
         peer.sentAt = raft.now;
         if (chunk.total() == 0) {
-            return; // There is nothing to send at the moment: it is asked for again when patience runs out.
+            return; // No snapshot is readable at the moment; the chunk is read again when the reply timeout expires.
         }
         peer.snapshot = chunk.position();
         peer.snapshotOffset = chunk.offset();
@@ -628,7 +654,7 @@ final class Replication {
             return;
         }
         if (peer.source != raft.self && reply.position().index() > peer.snapshot.index()) {
-            peer.adoptSnapshot(reply.position()); // Only the source knows which snapshot it sends.
+            peer.adoptSnapshot(reply.position()); // Only the sending member knows which snapshot it sends, so the leader learns that from the reply.
         }
         if (!reply.position().equals(peer.snapshot)) {
             return;
@@ -636,7 +662,7 @@ final class Replication {
         if (reply.done()) {
             matched(peer, reply.match(), reply.nonce());
             peer.probe(newStream(), reply.position().index() + 1);
-        } else if (reply.next() != peer.snapshotOffset) { // Otherwise this is a repeated answer.
+        } else if (reply.next() != peer.snapshotOffset) { // A reply with the same offset is a duplicate and is ignored.
             peer.snapshotWanted(reply.next(), raft.now);
             readChunk(peer);
         }

@@ -11,9 +11,9 @@ package dev.huck.raft.core.consensus;
  */
 sealed interface RoleState permits Follower, Candidate, Leader {
 
-    /** Time has passed. */
+    /** Handles the role's timeouts that have expired. */
     void tick();
 
-    /** When {@link #tick} is due next. */
+    /** Returns when {@link #tick} is due next, in monotonic nanoseconds. */
     long deadline();
 }

@@ -2,7 +2,10 @@ package dev.huck.raft.core.consensus;
 
 import java.util.ArrayDeque;
 
-/** How many bytes of log follow an index, in steps of 64 KiB: accurate enough to decide what to compact. */
+/**
+ * Tracks how many bytes of log follow an index, with a resolution of 64 KiB: accurate enough to decide which entries to
+ * compact.
+ */
 final class SizeIndex {
     private static final long STEP = 64 << 10;
 

@@ -4,7 +4,7 @@ import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.cluster.Configuration;
 import dev.huck.raft.core.cluster.Rejection;
 
-/** Passes each event to the part of the core that handles it. */
+/** Passes each event to the component of the consensus core that handles it. */
 final class Steps implements Event.Handler {
     private final Raft raft;
     private final Receiver receiver;
@@ -122,7 +122,7 @@ final class Steps implements Event.Handler {
         raft.recovering.ended();
     }
 
-    // ---- the machine
+    // ---- the state machine
 
     @Override
     public void on(Event.Applied applied) {

@@ -3,15 +3,15 @@ package dev.huck.raft.core.consensus;
 import java.util.Arrays;
 
 /**
- * The term of every index, stored as runs. Terms never decrease along the log, so even a log of a million entries has
- * few runs.
+ * The term of every log index, run-length encoded. Terms never decrease along the log, so even a log of a million
+ * entries has few runs.
  */
 final class TermRuns {
     private long[] starts = new long[8];
     private long[] terms = new long[8];
     private int size;
 
-    /** Entries from this index on have this term. */
+    /** Records that the entries from this index on have this term. */
     void append(long index, long term) {
         if (size > 0 && terms[size - 1] == term) {
             return;
@@ -30,7 +30,7 @@ final class TermRuns {
     /** The term at an index, which must not be before the start of the first run. */
     long at(long index) {
         if (starts[size - 1] <= index) {
-            return terms[size - 1]; // Nearly all questions are about the newest entries.
+            return terms[size - 1]; // Nearly all lookups are for the newest entries.
         }
         int low = 0;
         int high = size - 1;
@@ -45,7 +45,10 @@ final class TermRuns {
         return terms[low];
     }
 
-    /** The last index, at most {@code index}, whose term is at most {@code term}; one before the first if there is none. */
+    /**
+     * Returns the last index, at most {@code index}, whose term is at most {@code term}; the index before the first
+     * known entry if there is none.
+     */
     long lastWithTermAtMost(long index, long term) {
         long end = index;
         for (int i = size - 1; i >= 0; i--) {
@@ -65,7 +68,7 @@ final class TermRuns {
         }
     }
 
-    /** Forgets everything before an index; the index itself stays known. */
+    /** Forgets the terms of all entries before an index; the term of the index itself stays known. */
     void truncatePrefix(long through) {
         int keep = 0;
         while (keep + 1 < size && starts[keep + 1] <= through) {

@@ -6,10 +6,13 @@ import dev.huck.raft.core.message.Message.PreVoteReply;
 import dev.huck.raft.core.message.Message.RequestVote;
 import dev.huck.raft.core.message.Message.VoteReply;
 
-/** How this node answers candidates, whatever its own role (Raft §5.2, §5.4.1; dissertation §4.2.3, §9.6). */
+/** Answers pre-vote and vote requests, whatever this node's own role (Raft §5.2, §5.4.1; dissertation §4.2.3, §9.6). */
 final class Voter {
     private final Raft raft;
-    /** When this node last promised not to help replace a leader: at its start, and whenever it heard from a leader. */
+    /**
+     * When this node last heard from a leader, or started. For one election timeout after that, it does not help to
+     * replace the leader.
+     */
     private long promisedAt;
 
     Voter(Raft raft) {
@@ -17,21 +20,24 @@ final class Voter {
         this.promisedAt = raft.now;
     }
 
-    /** The promise outlives the role and the term in which it was made, because a lease may depend on it. */
+    /**
+     * Records contact with a leader. The time is kept across changes of role and term, because the leader's lease may
+     * depend on it.
+     */
     void heardLeader() {
         promisedAt = raft.now;
     }
 
     /**
-     * Whether this voter must not help to replace a leader: it leads itself, it has heard from the leader within the
-     * shortest election timeout, or it started so recently that it may have made such a promise before. Leases depend
-     * on this.
+     * Whether this voter must not help to replace a leader: it is the leader itself, it has heard from the leader
+     * within the minimum election timeout, or it started so recently that it may have heard from a leader before the
+     * restart. Leader leases depend on this rule.
      */
     boolean isLeaderAlive() {
         if (raft.isLeading()) {
             return true;
         }
-        // A log that was cut off may not know about other voters any more.
+        // A log that was truncated because of damage may have lost the configuration entries that add other voters.
         return (!raft.configuration().isSoleVoter(raft.self) || raft.repair.isActive())
                 && raft.now - promisedAt < raft.settings().electionMinNanos();
     }
@@ -51,8 +57,8 @@ final class Voter {
     }
 
     /**
-     * Lets a removed node, which can't know that it was removed and would campaign forever, learn that its removal is
-     * committed.
+     * Returns a committed position for the pre-vote reply. From it a removed node, which would otherwise campaign
+     * forever, learns that its removal is committed.
      */
     private LogPosition committed(long index) {
         return raft.log.knowsTerm(index) ? new LogPosition(index, raft.log.termAt(index)) : LogPosition.START;
@@ -62,7 +68,8 @@ final class Voter {
         boolean granted = ask.term() == raft.term
                 && (raft.vote == 0 || raft.vote == ask.from())
                 && (raft.leader == 0 || raft.leader == ask.from())
-                // A promise holds in every term, and a delayed request may arrive after a promise that was made since.
+                // The rule against replacing a live leader holds in every term, and a delayed request may arrive after
+                // this node has heard from a leader again.
                 && (ask.transfer() || raft.vote == ask.from() || !isLeaderAlive())
                 && raft.log.isUpToDate(ask.last())
                 && (raft.repair.mayVoteFor(ask.last()) || raft.recovering.hasGivenUp())

@@ -5,17 +5,17 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the commands of an entry one by one. */
+/** Reads the commands of a log entry one by one. */
 public final class CommandReader {
-    /** A command of the machine's. */
+    /** Kind byte of a command for the state machine. */
     static final byte PLAIN = 0;
-    /** The same, in a client session. */
+    /** Kind byte of a state machine command that belongs to a client session. */
     static final byte TAGGED = 1;
-    /** A command of the engine's own. */
+    /** Kind byte of a command that the engine handles itself. */
     static final byte ENGINE = 2;
-    /** Everything that follows is {@link Compression compressed}. */
+    /** Marks that the rest of the entry is {@link Compression compressed}. */
     static final byte COMPRESSED = 3;
-    /** An {@link Origin} comes before what tells the command's kind. */
+    /** Marks that an {@link Origin} follows, before the command's kind byte. */
     static final byte FORWARDED = 4;
 
     private ByteBuffer in;
@@ -39,7 +39,7 @@ public final class CommandReader {
     /**
      * Moves to the next command.
      *
-     * @return whether there is one
+     * @return whether there was another command
      * @throws IllegalArgumentException when this is not an entry of commands, or one of a newer version
      */
     public boolean next() {
@@ -79,7 +79,9 @@ public final class CommandReader {
         return count;
     }
 
-    /** @return the current command, without its tag */
+    /**
+     * @return the current command, without its session tag
+     */
     public Command command() {
         Command present = command;
         if (present == null) {
@@ -98,7 +100,9 @@ public final class CommandReader {
         return tag;
     }
 
-    /** @return whether the current command is for the engine rather than the machine */
+    /**
+     * @return whether the current command is for the engine rather than the state machine
+     */
     public boolean isEngines() {
         return meaning == ENGINE;
     }

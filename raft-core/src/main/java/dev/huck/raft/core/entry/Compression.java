@@ -9,14 +9,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Compresses the commands of an entry: the length of the original (4 bytes), then a zlib stream. */
 final class Compression {
-    /** A zlib stream is never shorter than the original divided by this. */
+    /** The highest compression ratio that zlib can reach; a larger claimed length means that the entry is damaged. */
     private static final int HIGHEST_RATIO = 1032;
 
     private static final int CHUNK = 64 << 10;
 
     private Compression() {}
 
-    /** Returns the compressed bytes from {@code from} on, or none if that would save less than an eighth. */
+    /** Compresses the bytes from {@code from} on; returns an empty array if that would save less than an eighth. */
     static byte[] compress(byte[] original, int from) {
         int length = original.length - from;
         int most = length - length / 8;
@@ -45,7 +45,7 @@ final class Compression {
         }
     }
 
-    /** Reads what {@link #compress} returned. */
+    /** Decompresses the bytes that {@link #compress} returned. */
     static ByteBuffer expand(ByteBuffer in) {
         int length = in.remaining() < Integer.BYTES ? -1 : in.getInt();
         if (length < 0 || length / HIGHEST_RATIO > in.remaining()) {
@@ -63,7 +63,7 @@ final class Compression {
                 }
                 filled += more;
             }
-            // The checksum is read only when more is asked for.
+            // The inflater reads the checksum only when it is asked for more output.
             if (inflater.inflate(new byte[1]) != 0 || !inflater.finished()) {
                 throw damaged(null);
             }

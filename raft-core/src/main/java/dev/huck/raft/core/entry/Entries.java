@@ -10,19 +10,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The payload of an entry: type (1 byte), the leader's stamp (8: nanoseconds since the epoch), its seed (8), then the
- * content. Numbers are big-endian.
+ * Encodes and decodes the payload of a log entry: type (1 byte), the leader's timestamp (8: nanoseconds since the
+ * epoch), its random seed (8), then the content. Numbers are big-endian.
  *
- * <p>Commands: their count (4), then for each a byte that tells its kind, and the command itself. In a client session
- * (see {@link SessionTag}) the tag's 24 bytes come before the command. Commands that were forwarded begin with a byte that says so and
- * their {@link Origin}. What follows the count may be compressed. {@link CommandReader} reads them.
+ * <p>The content of an entry of commands is their count (4), then for each command a kind byte and the command itself.
+ * In a client session (see {@link SessionTag}) the tag's 24 bytes come before the command. A forwarded command begins
+ * with a marker byte and its {@link Origin}. Everything after the count may be compressed. {@link CommandReader} reads
+ * the commands.
  */
 public final class Entries {
-    /** Opens a term. */
+    /** Type of the empty entry with which a leader begins its term. */
     public static final byte NOOP = 0;
-    /** Clients' commands. */
+    /** Type of an entry that contains clients' commands. */
     public static final byte COMMANDS = 1;
-    /** A configuration. */
+    /** Type of an entry that contains a cluster configuration. */
     public static final byte CONFIGURATION = 2;
 
     private static final int HEADER = 17;
@@ -35,9 +36,9 @@ public final class Entries {
     }
 
     /**
-     * The entry's type.
+     * Returns the type of a log entry.
      *
-     * @param payload of an entry
+     * @param payload an entry's payload
      * @return one of this class's constants
      */
     public static byte type(byte[] payload) {
@@ -45,9 +46,9 @@ public final class Entries {
     }
 
     /**
-     * The leader's stamp.
+     * Returns the timestamp that the leader gave a log entry.
      *
-     * @param payload of an entry
+     * @param payload an entry's payload
      * @return nanoseconds since the epoch
      */
     public static long stamp(byte[] payload) {
@@ -55,9 +56,9 @@ public final class Entries {
     }
 
     /**
-     * One past the last stamp that the entry uses: each of its commands has a nanosecond of its own.
+     * Returns one more than the last timestamp that the entry uses: each of its commands has a nanosecond of its own.
      *
-     * @param payload of an entry
+     * @param payload an entry's payload
      * @return nanoseconds since the epoch
      */
     public static long stampEnd(byte[] payload) {
@@ -68,9 +69,9 @@ public final class Entries {
     }
 
     /**
-     * The leader's seed.
+     * Returns the random seed that the leader gave a log entry.
      *
-     * @param payload of an entry
+     * @param payload an entry's payload
      * @return the seed
      */
     public static long seed(byte[] payload) {
@@ -78,9 +79,9 @@ public final class Entries {
     }
 
     /**
-     * An entry without content.
+     * Encodes a no-op entry, which has no content.
      *
-     * @param stamp the leader's
+     * @param stamp the leader's timestamp
      * @return the payload
      */
     public static byte[] noop(long stamp) {
@@ -88,10 +89,10 @@ public final class Entries {
     }
 
     /**
-     * An entry of commands.
+     * Encodes an entry of commands.
      *
-     * @param stamp the leader's
-     * @param seed the leader's
+     * @param stamp the leader's timestamp
+     * @param seed the leader's random seed
      * @param commands at least one
      * @return the payload
      */
@@ -100,17 +101,17 @@ public final class Entries {
     }
 
     /**
-     * An entry of commands, some of which have origins. Only nodes that speak protocol 3 can read those.
+     * Encodes an entry of commands, some of which have an origin. Only nodes that support protocol 3 can read origins.
      *
-     * @param stamp the leader's
-     * @param seed the leader's
+     * @param stamp the leader's timestamp
+     * @param seed the leader's random seed
      * @param commands at least one
-     * @param origins of each command, null for none; or an empty list
+     * @param origins the origin of each command, null for a command without one; or an empty list
      * @return the payload
      */
     public static byte[] commands(
             long stamp, long seed, List<Command> commands, List<? extends @Nullable Origin> origins) {
-        // Hardly any entry has a command with a tag, so nothing is allocated for tags unless there is one.
+        // Few entries have a command with a session tag, so the array of tags is only allocated when needed.
         @Nullable SessionTag @Nullable [] tags = null;
         int length = HEADER + 4;
         for (Origin origin : origins) {
@@ -150,11 +151,11 @@ public final class Entries {
     }
 
     /**
-     * Sets the stamp and the seed of a payload that is in no log yet.
+     * Sets the timestamp and the seed of a payload that has not been appended to a log yet.
      *
      * @param payload of an entry; modified
-     * @param stamp the leader's
-     * @param seed the leader's
+     * @param stamp the leader's timestamp
+     * @param seed the leader's random seed
      * @return the same payload
      */
     public static byte[] stamped(byte[] payload, long stamp, long seed) {
@@ -163,11 +164,12 @@ public final class Entries {
     }
 
     /**
-     * Replaces the last commands of an entry. Their number stays, as commands that the first ones wake are counted from it.
+     * Replaces the last commands of an entry. The number of commands stays the same, because the blocked commands that
+     * the kept commands wake are numbered from that count.
      *
      * @param payload of type {@link #COMMANDS}
-     * @param kept how many commands stay
-     * @param instead a command of the engine's
+     * @param kept how many commands at the beginning are kept
+     * @param instead the engine command that replaces each of the other commands
      * @return another payload
      */
     public static byte[] cutShort(byte[] payload, int kept, Command instead) {
@@ -204,7 +206,7 @@ public final class Entries {
     }
 
     /**
-     * The commands of an entry, without their sessions; their elements are slices of the payload.
+     * Decodes the commands of an entry, without their session tags; their arguments are slices of the payload.
      *
      * @param payload of type {@link #COMMANDS}
      * @return the commands
@@ -220,7 +222,7 @@ public final class Entries {
     }
 
     /**
-     * Reads the commands of an entry one by one; their elements are slices of the payload.
+     * Returns a reader for the commands of an entry; their arguments are slices of the payload.
      *
      * @param payload of type {@link #COMMANDS}
      * @return a reader before the first command
@@ -230,9 +232,9 @@ public final class Entries {
     }
 
     /**
-     * An entry that carries a configuration.
+     * Encodes an entry that contains a configuration.
      *
-     * @param stamp the leader's
+     * @param stamp the leader's timestamp
      * @param configuration the configuration; its index is that of the entry
      * @return the payload
      */
@@ -247,7 +249,7 @@ public final class Entries {
     }
 
     /**
-     * The configuration of an entry.
+     * Decodes the configuration in an entry.
      *
      * @param index the entry's index
      * @param payload of type {@link #CONFIGURATION}

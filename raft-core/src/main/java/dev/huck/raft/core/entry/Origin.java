@@ -3,8 +3,8 @@ package dev.huck.raft.core.entry;
 import java.nio.ByteBuffer;
 
 /**
- * The node whose client has sent a command. It precedes a command in the log that was forwarded or may wait, so that this node
- * recognizes it there, even if the leader never answers or the command has timed out.
+ * Identifies the node that received a command from a client. The origin precedes a forwarded or blocking command in the
+ * log, so that the node recognizes the command there, even if the leader never replies or the command has timed out.
  *
  * @param store that node's store id
  * @param number unique among the commands that this node has in progress

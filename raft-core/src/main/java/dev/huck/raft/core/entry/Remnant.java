@@ -8,13 +8,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a log that was cut off at its first damaged entry: where it ended, and which entries after the cut
- * are intact. The entries themselves are in a file.
+ * Describes the tail of a log that was truncated at its first damaged entry: where the log ended, and which entries
+ * after the truncation point are intact. The entries themselves are in a file.
  */
 public final class Remnant {
     private final LogPosition before;
     private final LogPosition last;
-    /** Intact entries, as stretches of one term, keyed by the index of their first entry. */
+    /** The intact entries, as ranges of one term, keyed by the index of their first entry. */
     private final TreeMap<Long, Stretch> stretches = new TreeMap<>();
 
     private @Nullable Configuration configuration;
@@ -22,7 +22,7 @@ public final class Remnant {
     private record Stretch(long last, long term) {}
 
     /**
-     * Starts without any intact entry.
+     * Creates a salvaged tail that has no intact entries yet.
      *
      * @param before the last entry before the cut
      * @param last the log's last entry, intact or not
@@ -58,10 +58,10 @@ public final class Remnant {
     }
 
     /**
-     * Whether a log that ends at a position is still shorter than this one was, by the measure of elections.
+     * Whether the log before the damage was more up to date (Raft §5.4.1) than a log that ends at the given position.
      *
-     * @param end where the log that was cut off ends now
-     * @return false when it is at least as up to date as this one was
+     * @param end where the truncated log ends now
+     * @return false when the truncated log is at least as up to date as it was before the damage
      */
     public boolean isBehind(LogPosition end) {
         return Entries.isNewer(last, end);
@@ -83,10 +83,10 @@ public final class Remnant {
     }
 
     /**
-     * The next intact entry.
+     * Returns the index of the next intact entry.
      *
-     * @param index any
-     * @return the first one at or after the index; one past the log's end if there is none
+     * @param index any log index
+     * @return the index of the first intact entry at or after the given index; one past the log's end if there is none
      */
     public long nextFrom(long index) {
         Long next = has(index) ? Long.valueOf(index) : stretches.higherKey(index);
@@ -98,9 +98,9 @@ public final class Remnant {
     }
 
     /**
-     * Whether the log held an entry.
+     * Whether the log contained the given entry before it was damaged.
      *
-     * @param position the entry's
+     * @param position the entry's position
      * @return true only if that is certain
      */
     public boolean held(LogPosition position) {
@@ -110,15 +110,15 @@ public final class Remnant {
         }
         Map.Entry<Long, Stretch> lower = stretches.floorEntry(index);
         long term = lower == null ? before.term() : lower.getValue().term;
-        // Between two entries of one term there are none of another.
+        // Between two entries of one term there are no entries of another term.
         boolean known = index == before.index() || knownFrom(index).term() == term;
         return position.equals(last) || (known && position.term() == term);
     }
 
     /**
-     * Whether the log had another entry there.
+     * Whether the log had a different entry at this position before it was damaged.
      *
-     * @param position an entry's
+     * @param position an entry's position
      * @return true only if that is certain
      */
     public boolean contradicts(LogPosition position) {
@@ -139,7 +139,7 @@ public final class Remnant {
         return found == null || found.getValue().last < index ? null : found.getValue();
     }
 
-    /** The first entry at or after an index whose term is known. */
+    /** Returns the first entry at or after an index whose term is known. */
     public LogPosition knownFrom(long index) {
         Stretch here = stretchOf(index);
         if (here != null) {
@@ -149,7 +149,7 @@ public final class Remnant {
         return next == null ? last : new LogPosition(next.getKey(), next.getValue().term);
     }
 
-    /** An entry has turned out to be damaged, and with it the rest of its stretch. */
+    /** Marks an entry as damaged, together with the rest of its intact range. */
     public void lose(long index) {
         Map.Entry<Long, Stretch> found = stretches.floorEntry(index);
         if (found != null && found.getValue().last >= index) {

@@ -6,24 +6,25 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What makes retries of a command recognizable (dissertation §6.3). On its way to the log it comes before the command
- * as ordinary arguments, {@code RAFT SESSION DO session sequence firstUnanswered CMD …}, so that a node that forwards
- * the command forwards the tag with it. In an entry it takes 24 bytes.
+ * The session id and sequence number that make retries of a command recognizable (dissertation §6.3). Until the command
+ * reaches the log, the tag precedes it as ordinary arguments,
+ * {@code RAFT SESSION DO session sequence firstUnanswered CMD …}, so that a node that forwards the command forwards the
+ * tag with it. In a log entry the tag takes 24 bytes.
  *
  * @param session the session's id
  * @param sequence the command's number in its session, from 1 without gaps
  * @param firstUnanswered the lowest number that the client has no answer to yet: replies before it can be forgotten
  */
 public record SessionTag(long session, long sequence, long firstUnanswered) {
-    /** The name under which the engine's own commands are found. */
+    /** The command name under which the engine's own subcommands are found. */
     public static final String ENGINE = "raft";
 
     static final int BYTES = 24;
-    /** The argument that is the name of the carried command. */
+    /** Index of the argument that is the name of the wrapped command. */
     private static final int CARRIED = 5;
 
     /**
-     * Whether a command carries another one that belongs to a session.
+     * Whether a command wraps another command that belongs to a client session.
      *
      * @param command as the client sent it
      * @return whether it has a tag, even an invalid one
@@ -36,7 +37,7 @@ public record SessionTag(long session, long sequence, long firstUnanswered) {
     }
 
     /**
-     * The tag of a command.
+     * Parses the session tag of a command.
      *
      * @param command one that has a tag
      * @return the tag
@@ -52,7 +53,7 @@ public record SessionTag(long session, long sequence, long firstUnanswered) {
         return tag;
     }
 
-    /** The tag of a command; null if it has no valid one. */
+    /** Returns the session tag of a command; null if the command has no valid tag. */
     static @Nullable SessionTag of(Command command) {
         if (!isOn(command)) {
             return null;
@@ -60,14 +61,14 @@ public record SessionTag(long session, long sequence, long firstUnanswered) {
         try {
             return parse(command);
         } catch (CommandException e) {
-            // It was refused where the client sent it. Should it get here nevertheless, it is refused again when it is
-            // applied.
+            // The client's node refuses a command with an invalid tag. If one gets here nevertheless, it is refused
+            // when it is applied.
             return null;
         }
     }
 
     /**
-     * The command that the tag belongs to.
+     * Returns the wrapped command, without the session tag.
      *
      * @param command one that has a tag
      * @return the carried command, which shares the given one's bytes

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * A node's files other than its log. Names are relative to the node's directory and may contain one folder, as in
- * {@code snapshots/7-42}. Nothing survives a power failure until it is synced: a file's bytes with {@link File#force},
- * its name with {@link #forceFolder}.
+ * Access to a node's files other than its log. Names are relative to the node's directory and may contain one folder,
+ * as in {@code snapshots/7-42}. Nothing survives a power failure until it is synced: a file's bytes with
+ * {@link File#force}, its name with {@link #forceFolder}.
  */
 public interface Disk {
 
@@ -33,7 +33,7 @@ public interface Disk {
      *
      * @param from the old name
      * @param to the new name, in the same folder
-     * @throws IOException if it failed
+     * @throws IOException if the operation failed
      */
     void rename(String from, String to) throws IOException;
 
@@ -41,7 +41,7 @@ public interface Disk {
      * Deletes a file if it exists.
      *
      * @param name the file
-     * @throws IOException if it failed
+     * @throws IOException if the operation failed
      */
     void delete(String name) throws IOException;
 
@@ -49,7 +49,7 @@ public interface Disk {
      * Syncs creations, renames and deletions in a folder.
      *
      * @param folder empty for the node's directory itself
-     * @throws IOException if they may not be durable; do not retry
+     * @throws IOException if the changes may not be durable; do not retry
      */
     void forceFolder(String folder) throws IOException;
 
@@ -70,7 +70,7 @@ public interface Disk {
          * @param offset where to put the first byte
          * @param length the maximum number of bytes
          * @return the number of bytes read; -1 at the end
-         * @throws IOException if it failed
+         * @throws IOException if the operation failed
          */
         int read(long position, byte[] bytes, int offset, int length) throws IOException;
 
@@ -81,7 +81,7 @@ public interface Disk {
          * @param bytes contains the bytes
          * @param offset the first byte to write
          * @param length the number of bytes
-         * @throws IOException if it failed
+         * @throws IOException if the operation failed
          */
         void write(long position, byte[] bytes, int offset, int length) throws IOException;
 
@@ -89,20 +89,20 @@ public interface Disk {
          * Shortens the file.
          *
          * @param length the new length
-         * @throws IOException if it failed
+         * @throws IOException if the operation failed
          */
         void truncate(long length) throws IOException;
 
         /**
          * Syncs everything written so far.
          *
-         * @throws IOException if they may not be durable; do not retry
+         * @throws IOException if the written bytes may not be durable; do not retry
          */
         void force() throws IOException;
 
         /**
-         * Pauses between parts of a large, low-priority write, so that others can use the disk and the CPU. May sync
-         * what was written.
+         * Pauses between parts of a large, low-priority write, so that other work can use the disk and the CPU. May
+         * sync the bytes written so far.
          *
          * @throws java.io.InterruptedIOException if the node is stopping, so the rest need not be written
          * @throws IOException if what was written may not be durable; do not retry

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Everything around a node that could differ between two runs: in production, threads, clocks, files and sockets; in
- * the simulator, one thread and virtual time.
+ * A node's sources of nondeterminism: in production, threads, clocks, files and sockets; in the simulator, one thread
+ * and virtual time.
  */
 public interface Environment extends AutoCloseable {
 
@@ -23,17 +23,20 @@ public interface Environment extends AutoCloseable {
     /** @return the wall clock in nanoseconds since the epoch */
     long wallNanos();
 
-    /** @return an id of this run of the operating system; empty if unknown */
+    /**
+     * @return an id of the current boot of the operating system; empty if unknown
+     */
     String bootId();
 
     /**
-     * @return a random generator for ids, seeds and election timeouts; only for the opening thread and the loop stage
+     * @return a random generator for ids, seeds and election timeouts; only for the thread that opens the node and the
+     *     event loop's thread
      */
     RandomGenerator random();
 
     /**
-     * Limits that are not options. In tests, small limits make rare cases common: an append in several messages,
-     * entries that must be read from the log, a snapshot in many pieces.
+     * Returns the limits that have no option. In tests, small limits make rare cases common: an append split into
+     * several messages, entries that must be read from the log store, a snapshot in many chunks.
      *
      * @return the limits
      */
@@ -42,8 +45,9 @@ public interface Environment extends AutoCloseable {
     }
 
     /**
-     * Reduces a configured memory limit to what is available. Called for each use: commands in progress, proposals in
-     * the core, partially received commands, and replies being sent to a client or to a follower.
+     * Reduces a configured memory limit to the memory that is available. Called for each kind of use: commands in
+     * progress, proposals in the core, partially received commands, and replies being sent to a client or to a
+     * follower.
      *
      * @param wanted the configured limit in bytes
      * @return the limit in bytes, at most {@code wanted}
@@ -58,17 +62,19 @@ public interface Environment extends AutoCloseable {
     }
 
     /**
-     * Creates a stage.
+     * Creates an event thread.
      *
      * @param name its name in thread dumps: {@code loop}, {@code log}, {@code machine}, {@code files}
-     * @return the stage
+     * @return the thread
      */
     Stage stage(String name);
 
     /** @return the node's directory */
     Disk disk();
 
-    /** @return measures disk space; empty if there is no disk that can become full */
+    /**
+     * @return a meter for disk space; empty if there is no disk that can become full
+     */
     default Optional<Space.Meter> space() {
         return Optional.empty();
     }
@@ -84,18 +90,19 @@ public interface Environment extends AutoCloseable {
     LogStore openLog(Durability durability) throws IOException;
 
     /**
-     * Renames a damaged log, so that {@link #openLog} creates a new one. No store may be open. Durable on return. Only
-     * the last log of each kind is kept: first failures, and repeated ones.
+     * Renames a damaged log, so that {@link #openLog} creates a new one. No log store may be open. The rename is
+     * durable on return. At most two damaged logs are kept: that of the last first failure, and that of the last
+     * repeated failure.
      *
-     * @param again whether an earlier one must be kept as well
-     * @return its new place, for messages
-     * @throws IOException if it failed
+     * @param again whether this is a repeated failure, so that the log set aside earlier must be kept as well
+     * @return the damaged log's new path, for messages
+     * @throws IOException if the operation failed
      */
     String setLogAside(boolean again) throws IOException;
 
     /**
-     * Whether the log disappears with the process. Then each start is that of a new node, because an old identity
-     * without its log could vote twice.
+     * Whether the log is lost when the process ends. Then each start creates a new node identity, because an old
+     * identity without its log could vote twice.
      *
      * @return true for a log in memory
      */
@@ -103,7 +110,9 @@ public interface Environment extends AutoCloseable {
         return false;
     }
 
-    /** @return what can find other nodes by a name; may be empty */
+    /**
+     * @return the providers that discover other nodes by a cluster name; may be empty
+     */
     default List<DiscoveryProvider> discoveryProviders() {
         return List.of();
     }
@@ -116,7 +125,7 @@ public interface Environment extends AutoCloseable {
      */
     Transport openTransport() throws IOException;
 
-    /** Ends the stages and unlocks the directory. Idempotent. */
+    /** Ends the event threads and unlocks the directory. Idempotent. */
     @Override
     default void close() {}
 }

@@ -1,6 +1,6 @@
 package dev.huck.raft.core.env;
 
-/** The memory for long-lived objects, mainly the state machine's data. Thread-safe. */
+/** Measures the heap memory for long-lived objects, mainly the state machine's data. Thread-safe. */
 public interface Heap {
 
     /** @return bytes in use, including garbage; cheap */

@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A queue in front of a stage. All items that arrive while the stage works are passed to it together, which creates
- * batches.
+ * A queue in front of an event thread. All items that arrive while the thread is busy are passed to it together, as one
+ * batch.
  *
  * @param <T> the items
  */
@@ -21,11 +21,11 @@ public final class Mailbox<T> {
     private final int most;
 
     /**
-     * Creates a mailbox.
+     * Creates a queue whose items are processed on the given thread.
      *
-     * @param stage processes the items
-     * @param most maximum number of items per turn
-     * @param turn called with the items of a turn
+     * @param stage the thread that processes the items
+     * @param most maximum number of items per batch
+     * @param turn called with the items of each batch
      */
     public Mailbox(Stage stage, int most, Consumer<List<T>> turn) {
         this.stage = stage;
@@ -33,32 +33,32 @@ public final class Mailbox<T> {
         this.turn = turn;
     }
 
-    /** Adds an item and wakes the stage. Any thread; never blocks. */
+    /** Adds an item and wakes the consumer thread. May be called by any thread; never blocks. */
     public void post(T item) {
         add(item);
         wake();
     }
 
-    /** Adds an item without waking the stage. Any thread. */
+    /** Adds an item without waking the consumer thread. May be called by any thread. */
     public void add(T item) {
         queue.add(item);
     }
 
-    /** Wakes the stage if there are items. Any thread. */
+    /** Wakes the consumer thread if there are items. May be called by any thread. */
     public void wake() {
         if (!queue.isEmpty() && !scheduled.get() && scheduled.compareAndSet(false, true)) {
             stage.execute(this::run);
         }
     }
 
-    /** Removes and returns the next item, if any. Only on the stage. */
+    /** Removes and returns the next item, if any. Only for the consumer thread. */
     @Nullable
     public T poll() {
         return queue.poll();
     }
 
     private void run() {
-        // Cleared first, so that later items schedule another turn.
+        // The flag is cleared first, so that items added later schedule another batch.
         scheduled.set(false);
         List<T> items = new ArrayList<>();
         T item;

@@ -3,7 +3,7 @@ package dev.huck.raft.core.env;
 import java.io.IOException;
 
 /**
- * Space on a disk, in bytes.
+ * Used and free disk space, in bytes.
  *
  * @param used size of the node's directory
  * @param free space available to this process
@@ -15,7 +15,7 @@ public record Space(long used, long free, long total) {
     public interface Meter {
 
         /**
-         * Measures now, by reading the node's directory.
+         * Measures the disk space now, by reading the node's directory.
          *
          * @return the current values
          * @throws IOException if they can't be determined now

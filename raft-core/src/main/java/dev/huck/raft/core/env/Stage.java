@@ -1,28 +1,28 @@
 package dev.huck.raft.core.env;
 
-/** Runs tasks one after the other: a thread, or the simulator's equivalent. */
+/** Runs tasks one after the other: a real thread, or its equivalent in the simulator. */
 public interface Stage {
 
     /**
-     * Runs a task after all earlier ones. Any thread; never blocks.
+     * Runs a task after all tasks submitted earlier. May be called by any thread; never blocks.
      *
      * @param task the task; an exception stops the node
      */
     void execute(Runnable task);
 
     /**
-     * Runs a task on this stage after a delay.
+     * Runs a task on this thread after a delay.
      *
      * @param delayNanos the delay in nanoseconds
      * @param task the task
-     * @return cancels the task, unless it has started
+     * @return a handle that cancels the task, unless the task has started
      */
     Timer schedule(long delayNanos, Runnable task);
 
-    /** Accepts no more tasks, and ends after the pending ones. Does not wait. */
+    /** Stops accepting tasks; the thread ends after the pending tasks. Does not wait for that. */
     void close();
 
-    /** A scheduled task. */
+    /** A handle for cancelling a scheduled task. */
     @FunctionalInterface
     interface Timer {
         /** Cancels the task, unless it has started. */

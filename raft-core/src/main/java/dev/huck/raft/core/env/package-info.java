@@ -1,2 +1,2 @@
-/** What a node needs of its surroundings: clocks, threads, files, randomness. The simulator replaces all of it. */
+/** Interfaces to a node's environment: clocks, threads, files and randomness. The simulator replaces all of them. */
 package dev.huck.raft.core.env;

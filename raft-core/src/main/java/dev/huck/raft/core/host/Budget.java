@@ -3,18 +3,13 @@ package dev.huck.raft.core.host;
 import dev.huck.raft.api.internal.SharedBudget;
 
 /**
- * Limits the memory for clients' commands until they are answered, and for replies recorded before their turn, over all
- * connections of a node. Replies being sent are limited by the transport. Thread-safe.
+ * Limits the memory, over all connections of a node, for clients' commands until they are answered, and for replies
+ * that wait for earlier replies to be sent. Replies being sent are limited by the transport. Thread-safe.
  */
 public final class Budget extends SharedBudget {
-    /** The most that one connection may hold before it is no longer read from. */
+    /** The maximum memory that one connection may use before the node stops reading from it. */
     public static final long LARGEST_SHARE = 16L << 20;
 
-    /**
-     * A budget.
-     *
-     * @param limit in bytes
-     */
     public Budget(long limit) {
         super(limit);
     }
@@ -25,8 +20,8 @@ public final class Budget extends SharedBudget {
     }
 
     /**
-     * Like {@link #account}, for what clients may keep for as long as they like. It leaves half of the budget to commands in
-     * progress.
+     * Like {@link #account}, for memory that clients may retain for as long as they like. Leaves half of the budget to
+     * commands in progress.
      *
      * @param before bytes held before, as passed in the last call
      * @param now bytes held now; counted whatever the result is
@@ -37,8 +32,8 @@ public final class Budget extends SharedBudget {
     }
 
     /**
-     * Like {@link #account}, for what can't be refused: refusals, and the transport's own answers. They may exceed the
-     * limit by an eighth; after that, the connection has to be closed.
+     * Like {@link #account}, for replies that can't be refused: rejection errors, and the transport's own replies.
+     * These may exceed the limit by an eighth; beyond that, the connection has to be closed.
      *
      * @param before bytes held before, as passed in the last call
      * @param now bytes held now; counted whatever the result is

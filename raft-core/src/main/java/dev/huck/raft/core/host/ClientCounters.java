@@ -6,17 +6,17 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Statistics about clients for {@code INFO}. */
 public final class ClientCounters {
-    /** Currently connected. */
+    /** The number of clients that are currently connected. */
     public final AtomicInteger connected = new AtomicInteger();
-    /** All connections so far. */
+    /** The number of connections accepted so far. */
     public final LongAdder connections = new LongAdder();
-    /** The last number given to a connection. */
+    /** The last id given to a connection. */
     public final AtomicLong numbers = new AtomicLong();
     /** Slow commands of this node's clients. */
     public final SlowLog slowLog = new SlowLog();
-    /** Commands received. */
+    /** The number of commands received. */
     public final LongAdder commands = new LongAdder();
-    /** Errors sent. */
+    /** The error replies sent, by error code. */
     public final ErrorCounts errors = new ErrorCounts();
 
     private final long startNanos;
@@ -24,12 +24,11 @@ public final class ClientCounters {
     private long sampleCommands;
     private long rate;
 
-    /** Starts counting. */
     public ClientCounters(long nowNanos) {
         startNanos = nowNanos;
     }
 
-    /** Forgets how many there were. */
+    /** Resets the counts of connections, commands and errors to zero. */
     public synchronized void reset() {
         connections.reset();
         commands.reset();

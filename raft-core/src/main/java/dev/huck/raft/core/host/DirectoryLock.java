@@ -60,7 +60,7 @@ public final class DirectoryLock implements AutoCloseable {
         return take(directory, directory, () -> {
             Path file = directory.resolve(FILE);
             if (!Files.exists(file)) {
-                return null; // A running node would have created it.
+                return null; // A running node would have created the lock file.
             }
             FileChannel opened = FileChannel.open(file, StandardOpenOption.READ);
             lock(directory, opened, true);
@@ -68,7 +68,7 @@ public final class DirectoryLock implements AutoCloseable {
         });
     }
 
-    /** Opens and locks the file. */
+    /** Opens and locks the lock file. */
     private interface Opening {
         @Nullable
         FileChannel open() throws IOException;
@@ -103,7 +103,7 @@ public final class DirectoryLock implements AutoCloseable {
             }
             locked = true;
         } catch (OverlappingFileLockException e) {
-            // For example through another path to the same directory.
+            // This process already holds the lock, for example through another path to the same directory.
             another = true;
             ProcessLocks.keepOpen(channel);
             throw new StartFailed(inUse(directory, "another node of this process"), e);
@@ -118,7 +118,9 @@ public final class DirectoryLock implements AutoCloseable {
         return "ERR the directory " + directory + " is in use by " + holder + "; every node needs its own directory";
     }
 
-    /** Who holds the lock, if known: readers do not write their name. */
+    /**
+     * Describes the process that holds the lock, if known: read-only users do not write their name into the lock file.
+     */
     private static String readHolder(FileChannel channel) throws IOException {
         ByteBuffer bytes = ByteBuffer.allocate(Holder.LONGEST);
         int length = channel.read(bytes, 0);
@@ -131,7 +133,7 @@ public final class DirectoryLock implements AutoCloseable {
      * processes have pid 1.
      *
      * @param pid empty if unknown
-     * @param host name of the machine or container; empty if unknown
+     * @param host name of the host or container; empty if unknown
      */
     record Holder(String pid, String host) {
         static final int LONGEST = 300;
@@ -157,13 +159,13 @@ public final class DirectoryLock implements AutoCloseable {
             return host.isEmpty() ? pid : pid + " " + host;
         }
 
-        /** Describes the holder to the user of this process. */
+        /** Describes the lock holder for an error message of this process. */
         String seenBy(Holder self) {
             if (!host.isEmpty() && !host.equals(self.host)) {
                 return "a process on another machine or in another container, '" + host + "'";
             }
             if (pid.equals(self.pid)) {
-                return "a process in another container"; // Not this process: it is the one asking for the lock.
+                return "a process in another container"; // The holder has the same pid, but can't be this process, which is the one asking for the lock.
             }
             boolean runs =
                     !pid.isEmpty() && ProcessHandle.of(Long.parseLong(pid)).isPresent();

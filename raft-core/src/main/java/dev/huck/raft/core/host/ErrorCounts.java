@@ -4,12 +4,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** The errors that this node has sent to its clients, by their first word. Thread-safe. */
+/** Counts the error replies that this node has sent to its clients, by error code (the first word). Thread-safe. */
 public final class ErrorCounts {
-    /** Scripts can make up any number of codes. Further ones count only in the total. */
+    /**
+     * The maximum number of distinct error codes, as scripts can invent any number of them. Further codes count only in
+     * the total.
+     */
     private static final int MOST = 128;
 
-    /** What can be a part of a name in {@code INFO}. */
+    /** The error codes that are valid as part of a field name in {@code INFO}. */
     private static final Pattern CODE = Pattern.compile("[\\w-]{1,32}");
 
     private final Map<String, Long> counts = new TreeMap<>();

@@ -6,7 +6,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Describes I/O errors for people. The JDK's own messages often consist of the file name alone. */
+/** Turns I/O errors into readable messages. The JDK's own messages often consist of the file name alone. */
 public final class FileTrouble {
     private FileTrouble() {}
 

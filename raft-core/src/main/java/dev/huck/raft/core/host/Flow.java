@@ -6,13 +6,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts one connection's commands in progress and their memory. While there are too many, the connection is not read
- * from. Thread-safe.
+ * Counts one connection's commands in progress and their memory, and stops reading from the connection while there are
+ * too many. Thread-safe.
  */
 public final class Flow {
     /**
-     * The most commands that a connection may have in progress before it is no longer read from. In bytes, the limit is
-     * {@link Budget#share}, which a single command may exceed.
+     * The maximum number of commands that a connection may have in progress before the node stops reading from it. In
+     * bytes, the limit is {@link Budget#share}, which a single command may exceed.
      */
     public static final int MAX_OPERATIONS = 4096;
 
@@ -21,7 +21,10 @@ public final class Flow {
     private final AtomicInteger outstanding = new AtomicInteger();
     private final AtomicLong held = new AtomicLong();
     private final AtomicBoolean paused = new AtomicBoolean();
-    /** Whether a command is going to hand the connection over, so that what follows it is not for this engine. */
+    /**
+     * Whether a command is going to detach the connection, so that the engine must not read the bytes after that
+     * command.
+     */
     private volatile boolean suspended;
 
     public Flow(ClientConnection connection, Budget budget) {
@@ -29,12 +32,12 @@ public final class Flow {
         this.budget = budget;
     }
 
-    /** Whether nothing is in progress, so that the connection's thread may write replies. */
+    /** Whether no command is in progress, so that the connection's thread may write replies itself. */
     public boolean isIdle() {
         return outstanding.get() == 0;
     }
 
-    /** Counts new operations, before another stage sees them. */
+    /** Counts new operations; must be called before another thread sees them. */
     public void begin(int count) {
         outstanding.addAndGet(count);
     }
@@ -46,7 +49,7 @@ public final class Flow {
         resumeIfDrained();
     }
 
-    /** Takes memory if available. */
+    /** Reserves memory from the budget, and returns whether it was available. */
     public boolean hold(long bytes) {
         long before = held.getAndAdd(bytes);
         if (budget.account(before, before + bytes)) {
@@ -56,7 +59,7 @@ public final class Flow {
         return false;
     }
 
-    /** Takes memory for what can't be refused, within the reserve for that. */
+    /** Reserves memory for a reply that can't be refused, which may exceed the budget by an eighth. */
     public boolean holdAnyway(long bytes) {
         long before = held.getAndAdd(bytes);
         if (budget.accountAnyway(before, before + bytes)) {
@@ -76,12 +79,12 @@ public final class Flow {
         return held.get();
     }
 
-    /** The maximum length of a reply that has to wait for its turn, given the bytes already recorded. */
+    /** Returns the maximum length of a reply that has to wait for earlier replies, given the bytes already recorded. */
     public long roomForReply(long recorded) {
         return Math.max(0, Math.min(budget.room(), budget.share() - recorded));
     }
 
-    /** Whether the commands of all connections take more than half of the memory for them. */
+    /** Whether the commands of all connections take more than half of the memory budget. */
     public boolean isTight() {
         return budget.held() > budget.limit() / 2;
     }
@@ -91,24 +94,27 @@ public final class Flow {
         return bytes <= budget.room();
     }
 
-    /** Stops reading from the connection while it has too much in progress. */
+    /** Stops reading from the connection while it has too many commands or bytes in progress. */
     public void pauseIfFull() {
         if ((outstanding.get() < MAX_OPERATIONS && held.get() < budget.share()) || paused.get()) {
             return;
         }
-        // The order matters: a thread that sees the flag and resumes reading does so after it was stopped here.
+        // The order matters: a thread that sees the flag and resumes reading does so after reading was stopped here.
         connection.setReading(false);
         paused.set(true);
         resumeIfDrained();
     }
 
-    /** Stops reading, whatever is in progress, until {@link #resumeReading}. Connection's thread. */
+    /**
+     * Stops reading from the connection until {@link #resumeReading}, regardless of its load. Called on the
+     * connection's thread.
+     */
     public void suspendReading() {
         suspended = true;
         connection.setReading(false);
     }
 
-    /** Reads again as soon as there is room. */
+    /** Resumes reading from the connection as soon as its load allows. */
     public void resumeReading() {
         suspended = false;
         paused.set(true);

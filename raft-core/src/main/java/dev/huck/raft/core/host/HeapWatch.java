@@ -8,20 +8,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells when the heap is too full to take more state. It is checked on demand, as memory can fill up within moments.
- * Only a garbage collection shows how much is live, so one is triggered when usage is high, and the next not before
- * enough time has passed to keep the cost small, unless usage is too high to wait. While writes are refused, further collections check whether there is
- * room again.
+ * Detects when the heap is too full for the state machine to grow. The heap is checked on demand, as memory can fill up
+ * within moments. Only a garbage collection shows how much data is live, so one is triggered when usage is high. The
+ * next collection waits long enough to keep the cost small, unless usage is too high to wait. While writes are refused,
+ * further collections check whether memory is free again.
  *
- * <p>The rest of the heap is for what a node needs besides its state: commands and replies in progress, entries on
- * their way to peers, and a start, which reads a snapshot and the log after it.
+ * <p>The rest of the heap is left for a node's other needs: commands and replies in progress, entries being sent to
+ * peers, and startup, which reads a snapshot and the log after it.
  */
 public final class HeapWatch {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
     private static final long SELDOM_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long OFTEN_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Wait this many times as long as the last collection took; the cost is then negligible. */
+    /**
+     * The next garbage collection waits this many times as long as the last one took, which makes the cost negligible.
+     */
     private static final int RESTS = 20;
 
     private final Heap heap;
@@ -30,17 +32,17 @@ public final class HeapWatch {
 
     private volatile boolean full;
     private volatile boolean collecting;
-    /** When the last collection ended, and how long it took. */
+    /** When the last garbage collection ended, and how long it took. */
     private volatile long collectedAt;
 
     private volatile long took;
-    /** The last applied index at that time. */
+    /** The applied index at the time of the last garbage collection. */
     private long collectedIndex;
 
     /**
-     * Creates the watch.
+     * Creates a monitor that assumes at first that the heap is not full.
      *
-     * @param stage only runs collections, which may take long
+     * @param stage a thread that only runs garbage collections, which may take long
      * @param clock monotonic nanoseconds
      */
     public HeapWatch(Heap heap, Stage stage, LongSupplier clock) {
@@ -50,13 +52,13 @@ public final class HeapWatch {
         this.collectedAt = clock.getAsLong();
     }
 
-    /** What the last collection showed. Thread-safe. */
+    /** Whether the heap was full after the last garbage collection. Thread-safe. */
     public boolean wasFull() {
         return full;
     }
 
     /**
-     * Whether there is no room for more state; starts a collection if one is due. Thread-safe.
+     * Whether the heap is too full for more state; starts a garbage collection if one is due. Thread-safe.
      *
      * @param applied the last applied index; memory is only freed by applying entries
      */

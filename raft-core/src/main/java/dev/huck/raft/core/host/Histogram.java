@@ -8,20 +8,20 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
- * Counts durations in buckets, each twice as wide as the one before it. One thread adds, which takes it some 2 ns; any may
- * read.
+ * Counts durations in buckets, each twice as wide as the one before it. Only one thread may add, which takes about 2
+ * ns; any thread may read.
  */
 public final class Histogram {
     private final long first;
     private final int exponent;
-    /** The buckets, then one for what is longer, then the sum. */
+    /** The bucket counts, then the count of longer durations, then the sum of all durations. */
     private final AtomicLongArray cells;
 
     /**
-     * Creates an empty one.
+     * Creates an empty histogram.
      *
      * @param firstNanos the first bucket's limit
-     * @param buckets how many have one
+     * @param buckets the number of buckets with an upper limit
      */
     public Histogram(long firstNanos, int buckets) {
         this.first = firstNanos;
@@ -29,12 +29,12 @@ public final class Histogram {
         this.cells = new AtomicLongArray(buckets + 2);
     }
 
-    /** Counts a duration. Always the same thread. */
+    /** Counts a duration. Must always be called by the same thread. */
     public void add(long nanos) {
         long length = Math.max(0, nanos);
         int bucket = Math.max(0, exponent - Long.numberOfLeadingZeros(length));
         if (length > first << bucket) {
-            bucket++; // the two have the same highest bit
+            bucket++; // the duration and the bucket's limit have the same highest bit
         }
         int last = cells.length() - 2;
         increase(Math.min(bucket, last), 1);
@@ -59,7 +59,7 @@ public final class Histogram {
         return cells.getAcquire(cells.length() - 1);
     }
 
-    /** Returns what was counted so far, in seconds. */
+    /** Returns the cumulative bucket counts and the sum so far, with durations in seconds. */
     public Sample sample(Map<String, String> labels) {
         int last = cells.length() - 2;
         List<Bucket> buckets = new ArrayList<>(last + 1);

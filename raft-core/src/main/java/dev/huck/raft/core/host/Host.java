@@ -9,16 +9,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a process has once, however many Raft groups it runs.
+ * The resources that exist once per process, however many Raft groups the process runs.
  *
  * @param environment clocks, threads, randomness and the locked directory
  * @param options of the node
  * @param transport the one port, for clients and peers
- * @param files the stage that reads and writes snapshots and other files
+ * @param files the thread that reads and writes snapshots and other files
  * @param budget memory for commands and replies in progress
  * @param metrics counters
- * @param space watches the disk
- * @param heap watches the heap; null if it can't be measured
+ * @param space monitors the disk space
+ * @param heap monitors the heap; null if the heap can't be measured
  */
 public record Host(
         Environment environment,
@@ -30,7 +30,7 @@ public record Host(
         SpaceWatch space,
         @Nullable HeapWatch heap) {
 
-    /** Creates it for a process that starts. It owns the environment and the transport from now on. */
+    /** Creates the resources of a starting process, which take ownership of the environment and the transport. */
     public static Host of(Environment environment, Options options, Transport transport) {
         Stage files = environment.stage("files");
         return new Host(
@@ -48,15 +48,15 @@ public record Host(
     }
 
     /**
-     * Starts to watch the disk.
+     * Starts monitoring the disk space.
      *
-     * @param listener told when there is little space, or the directory is gone
+     * @param listener notified when disk space runs low or is sufficient again
      */
     public void start(Consumer<NodeEvent> listener) {
         space.start(listener);
     }
 
-    /** Closes the port and stops watching, once every group has stopped. Other stages still run. */
+    /** Closes the port and stops the monitors, once every group has stopped. The other threads keep running. */
     public void stop() {
         transport.close();
         if (heap != null) {
@@ -65,7 +65,7 @@ public record Host(
         files.close();
     }
 
-    /** After {@link #stop}: ends the other stages, and unlocks the directory for the next node. */
+    /** Ends the remaining threads and unlocks the directory for the next node. Call after {@link #stop}. */
     public void close() {
         environment.close();
     }

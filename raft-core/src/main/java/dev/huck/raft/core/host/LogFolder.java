@@ -10,10 +10,10 @@ import java.nio.file.Path;
  * {@code log}, it completes the replacement.
  */
 public final class LogFolder {
-    /** The log's folder in a node's directory. */
+    /** The name of the log's folder in a node's directory. */
     public static final String NAME = "log";
 
-    /** A complete log that is to replace the current one. */
+    /** The folder name of a complete log that is to replace the current log. */
     static final String NEXT = "log.next";
 
     private LogFolder() {}
@@ -21,7 +21,7 @@ public final class LogFolder {
     /**
      * Returns the log's folder, for read-only use.
      *
-     * @param directory the node's
+     * @param directory the node's directory
      * @return the folder, which may not exist
      */
     public static Path in(Path directory) {
@@ -31,9 +31,9 @@ public final class LogFolder {
     }
 
     /**
-     * Returns a name that is not in use yet.
+     * Returns a file name that is not in use yet in the directory.
      *
-     * @param directory the node's
+     * @param directory the node's directory
      * @param name the preferred one
      * @return the name, with a number appended if it is taken
      */

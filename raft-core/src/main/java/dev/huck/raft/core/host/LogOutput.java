@@ -5,16 +5,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.helpers.NOPLoggerFactory;
 
-/** Checks that log output goes anywhere. */
+/** Warns when SLF4J has no logging provider, so that log output would be discarded. */
 public final class LogOutput {
     private static final AtomicBoolean TOLD = new AtomicBoolean();
 
     private LogOutput() {}
 
     /**
-     * Prints a line, once per process, if nothing is logged: warnings such as a failing or full disk would be missed.
+     * Prints a warning, once per process, if SLF4J discards all output: warnings about a failing or full disk would be
+     * missed.
      *
-     * @param loggers what SLF4J has found
+     * @param loggers the logger factory that SLF4J has found
      * @param errors where to print
      */
     public static void check(ILoggerFactory loggers, PrintStream errors) {

@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * What a node counts: named counters, which only go up, and how long things take. Thread-safe and lock-free, but each
- * {@link Histogram} has one thread that adds.
+ * A node's metrics: named counters, which only go up, and latency histograms. Thread-safe and lock-free, but only one
+ * thread adds to each {@link Histogram}.
  */
 public final class Metrics {
     private static final long MILLISECOND = 1_000_000;
@@ -39,27 +39,29 @@ public final class Metrics {
         return all;
     }
 
-    /** Syncs of the log, by the log stage. */
+    /** Durations of log syncs, recorded by the log thread. */
     public Histogram syncs() {
         return syncs;
     }
 
-    /** From an entry in the leader's log until a majority has it, by the loop stage. */
+    /**
+     * Time from appending an entry to the leader's log until a majority has it, recorded by the event loop's thread.
+     */
     public Histogram commits() {
         return commits;
     }
 
-    /** Heartbeats to a member and back, by the loop stage. */
+    /** Round-trip times of heartbeats to a member, recorded by the event loop's thread. */
     public Histogram roundTrips(long member) {
         return roundTrips.computeIfAbsent(member, any -> fine());
     }
 
-    /** Clients' commands by name, by the machine stage. */
+    /** Execution times of clients' commands by command name, recorded by the state machine's thread. */
     public Map<String, Histogram> commands() {
         return commands;
     }
 
-    /** Creates a histogram for what may take less than a millisecond. */
+    /** Creates a histogram for durations that may be shorter than a millisecond. */
     public static Histogram fine() {
         return new Histogram(MILLISECOND / 16, 17);
     }

@@ -25,14 +25,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A directory of the file system, locked while open against other processes and other nodes of this one. Files are
- * created readable by their owner only, where the file system supports that.
+ * A node's directory in the real file system, locked while open against other processes and other nodes of this
+ * process. Files are created readable by their owner only, where the file system supports that.
  */
 public final class RealDisk implements Disk, AutoCloseable {
     private static final String PART = "[A-Za-z0-9_-][A-Za-z0-9._-]*";
     private static final Pattern FOLDER = Pattern.compile("|" + PART);
     private static final Pattern FILE = Pattern.compile("(" + PART + "/)?" + PART);
-    /** Everything a node reads and writes in its directory. */
+    /** The names of the files and folders that a node reads and writes in its directory. */
     private static final List<String> USED = List.of(
             DirectoryLock.FILE,
             "node",
@@ -44,11 +44,11 @@ public final class RealDisk implements Disk, AutoCloseable {
             LogFolder.NEXT,
             "snapshots",
             "remnant");
-    /** Files that a node or a repair may create, to recognise a directory that something else uses. */
+    /** Matches the files that a node or a repair may create, to recognise a directory that another program uses. */
     private static final Pattern OURS = Pattern.compile("LOCK|(node|log|remnant|snapshots|users|pledge)([.].*)?");
-    /** Another engine says here, in the first line, that the directory is its own. */
+    /** The file in whose first line another engine writes its name, to mark the directory as its own. */
     private static final String OTHER_ENGINE = "engine";
-    /** File systems create this in their root directory. */
+    /** File systems create this folder in their root directory. */
     private static final String THE_SYSTEMS = "lost+found";
 
     /** When writing large files, pause this many times as long as the write took. */
@@ -66,7 +66,7 @@ public final class RealDisk implements Disk, AutoCloseable {
     /**
      * Opens and locks a directory, creating it if needed.
      *
-     * @param directory the node's own
+     * @param directory the node's directory
      * @throws StartFailed if it can't be used or is in use; the message says why, and nothing was changed
      */
     public RealDisk(Path directory) {
@@ -195,7 +195,7 @@ public final class RealDisk implements Disk, AutoCloseable {
 
     @Override
     public void forceFolder(String folder) throws IOException {
-        // Windows can't open directories; there the journal makes names durable.
+        // Windows can't open directories; there the file system's journal makes names durable.
         if (!IS_WINDOWS) {
             Path path = folder(folder);
             try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
@@ -204,7 +204,7 @@ public final class RealDisk implements Disk, AutoCloseable {
         }
     }
 
-    /** Syncs. The error names the file, which the channel's own error does not. */
+    /** Syncs a file or folder. A failure names the path, which the channel's own exception does not. */
     private static void force(Path path, FileChannel channel, boolean isFolder) throws IOException {
         try {
             channel.force(isFolder);
@@ -214,7 +214,7 @@ public final class RealDisk implements Disk, AutoCloseable {
     }
 
     /**
-     * Renames a folder with its content, replacing any folder of the new name. Durable on return.
+     * Renames a folder with its content, replacing any folder of the new name. The rename is durable on return.
      *
      * @param from its name
      * @param to its new name
@@ -230,7 +230,7 @@ public final class RealDisk implements Disk, AutoCloseable {
      * Deletes a folder with its content.
      *
      * @param name its name; it need not exist
-     * @throws IOException if it failed
+     * @throws IOException if the operation failed
      */
     public void deleteFolder(String name) throws IOException {
         deleteAll(folder(name));
@@ -268,7 +268,7 @@ public final class RealDisk implements Disk, AutoCloseable {
         lock.close();
     }
 
-    /** Makes writers of large files give up at their next pause. Thread-safe. */
+    /** Makes writers of large files abort at their next throttling pause. Thread-safe. */
     void stop() {
         stopping = true;
     }
@@ -298,7 +298,7 @@ public final class RealDisk implements Disk, AutoCloseable {
         public void write(long position, byte[] bytes, int offset, int length) throws IOException {
             long end = channel.size();
             if (position > end) {
-                // The channel leaves the content of a gap undefined.
+                // A file channel leaves the content of a gap undefined, so fill the gap with zeros.
                 writeAll(end, ByteBuffer.allocate(Math.toIntExact(position - end)));
             }
             writeAll(position, ByteBuffer.wrap(bytes, offset, length));
@@ -322,7 +322,10 @@ public final class RealDisk implements Disk, AutoCloseable {
             RealDisk.force(path, channel, false);
         }
 
-        /** Syncs piece by piece, because a sync of the log waits for everything that was written to the disk before. */
+        /**
+         * Syncs a large file in parts, because a sync of the log waits for all data that was written to the disk before
+         * it.
+         */
         @Override
         public void rest() throws IOException {
             force();

@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class RealEnvironment implements Environment {
     private static final Logger LOG = LoggerFactory.getLogger(RealEnvironment.class);
     private static final String BAD_LOG_FOLDER = "log.bad";
-    /** How long to wait for a stage to end: enough for a slow disk, but not for one that hangs. */
+    /** How long to wait for an event thread to end: enough for a slow disk, but not for a disk that hangs. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final int HEAPS_PARTS = 8;
@@ -58,10 +58,10 @@ public final class RealEnvironment implements Environment {
     private boolean forgetsLog;
 
     /**
-     * Locks the directory.
+     * Creates the environment and locks the node's directory.
      *
      * @param options of the node
-     * @param failed called with anything a stage's task throws, on the stage's thread; must stop the node
+     * @param failed called with anything a thread's task throws, on that thread; must stop the node
      * @throws StartFailed if the directory can't be used
      */
     public RealEnvironment(Options options, Consumer<Throwable> failed) {
@@ -93,7 +93,7 @@ public final class RealEnvironment implements Environment {
         return random;
     }
 
-    /** Capped for small heaps, which must hold everything at once, including the application's state. */
+    /** Caps the budget on small heaps, which must hold all buffers at once as well as the application's state. */
     @Override
     public long memoryBudget(long wanted) {
         return Math.min(wanted, Math.max(SMALLEST_BUDGET, Runtime.getRuntime().maxMemory() / HEAPS_PARTS));
@@ -130,7 +130,7 @@ public final class RealEnvironment implements Environment {
                 return FileVisitResult.CONTINUE;
             }
 
-            /** Files may be deleted meanwhile. */
+            /** Ignores files that are deleted during the directory walk. */
             @Override
             public FileVisitResult visitFileFailed(Path file, IOException e) {
                 return FileVisitResult.CONTINUE;
@@ -162,12 +162,12 @@ public final class RealEnvironment implements Environment {
     }
 
     /**
-     * Chooses the log store: the one whose log is on disk, else the one named by the option, else the preferred durable
-     * one.
+     * Chooses the log store: the store whose log is on disk, else the store named by the option, else the preferred
+     * durable store.
      *
      * @param all all available providers
-     * @param directory the log's
-     * @param named by the option
+     * @param directory the log's folder
+     * @param named the store named by the option, if any
      * @return the provider
      * @throws StartFailed if there is none to choose, or the log on disk is not recognised
      * @throws IOException if the directory can't be read
@@ -206,7 +206,7 @@ public final class RealEnvironment implements Environment {
     /**
      * Finds the log store that created the log in a folder.
      *
-     * @param directory the log's
+     * @param directory the log's folder
      * @return its provider; null if the folder is empty or missing
      * @throws StartFailed if the log is not recognised
      * @throws IOException if the folder can't be read
@@ -262,14 +262,14 @@ public final class RealEnvironment implements Environment {
     }
 
     /**
-     * Stops the stages, waits for them, and unlocks the directory. If a stage hangs, the directory stays locked until
-     * the process ends, so that no other node writes to it. May be called by a stage, which then does not wait for
-     * itself. Idempotent.
+     * Stops the event threads, waits for them, and unlocks the directory. If a thread hangs, the directory stays locked
+     * until the process ends, so that no other node writes to it. May be called by an event thread, which then does not
+     * wait for itself. Idempotent.
      */
     @Override
     public synchronized void close() {
         disk.stop();
-        for (int i = 0; i < stages.size(); i++) { // Needs no memory.
+        for (int i = 0; i < stages.size(); i++) { // An indexed loop allocates no memory, so it works after an OutOfMemoryError.
             stages.get(i).close();
         }
         boolean ended = true;
@@ -279,7 +279,7 @@ public final class RealEnvironment implements Environment {
         if (ended) {
             disk.close();
         } else {
-            LOG.warn("a stage has not stopped after {}; {} stays locked", PATIENCE, options.directory());
+            LOG.warn("a thread has not stopped after {}; {} stays locked", PATIENCE, options.directory());
         }
     }
 

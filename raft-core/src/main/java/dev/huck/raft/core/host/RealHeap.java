@@ -7,10 +7,10 @@ import java.lang.management.MemoryType;
 import java.lang.management.MemoryUsage;
 import java.util.List;
 
-/** The old generation of the JVM's heap, or the whole heap with collectors that have no generations. */
+/** Measures the old generation of the JVM's heap, or the whole heap with collectors that have no generations. */
 final class RealHeap implements Heap {
     private final List<MemoryPoolMXBean> pools = ManagementFactory.getMemoryPoolMXBeans().stream()
-            // Pools for new objects have no usage threshold.
+            // Young-generation pools have no usage threshold.
             .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
             .toList();
 

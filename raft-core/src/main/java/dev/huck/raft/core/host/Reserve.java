@@ -2,25 +2,31 @@ package dev.huck.raft.core.host;
 
 import org.jspecify.annotations.Nullable;
 
-/** A little of the heap, set aside so that a node that has run out of memory can still stop in order. One for the process. */
+/**
+ * A small block of heap, set aside so that a node that has run out of memory can still shut down cleanly. There is one
+ * block per process.
+ */
 public final class Reserve {
     private static final long SMALLEST = 1_000_000;
     private static final long LARGEST = 16L << 20;
-    /** Then it has a region of G1 to itself. That collector can only use regions that are completely free. */
+    /**
+     * At this fraction of the heap, the block fills a G1 region of its own. G1 can only reuse regions that are
+     * completely free.
+     */
     private static final int HEAPS_PARTS = 2048;
 
     private static final int ROOM = 256 << 10;
-    /** Causes can form a circle. */
+    /** Limits the search, because a chain of exception causes can be circular. */
     private static final int DEEPEST_CAUSE = 10;
 
     private static byte @Nullable [] held;
 
-    @SuppressWarnings("UnusedVariable") // Keeps the compiler from leaving the allocation out.
+    @SuppressWarnings("UnusedVariable") // Keeps the JIT compiler from optimizing the trial allocation away.
     private static volatile byte @Nullable [] trial;
 
     private Reserve() {}
 
-    /** Sets it aside, unless it is there. */
+    /** Allocates the reserve, unless it is already allocated. */
     static synchronized void keep() {
         if (held == null) {
             long bytes = Math.max(SMALLEST, Runtime.getRuntime().maxMemory() / HEAPS_PARTS);
@@ -28,15 +34,15 @@ public final class Reserve {
         }
     }
 
-    /** Throws an {@link OutOfMemoryError} unless there is room for a node to stop. */
+    /** Throws an {@link OutOfMemoryError} unless there is enough free heap for a node to shut down. */
     public static void requireRoom() {
         trial = new byte[ROOM];
         trial = null;
     }
 
     /**
-     * Returns the {@link OutOfMemoryError} that has caused an error of the JVM, or else what was thrown. The JVM wraps it if there is
-     * no memory for linking a lambda, as it does when that first runs. Needs no memory.
+     * Returns the {@link OutOfMemoryError} that caused a JVM error, or else the throwable itself. The JVM wraps an
+     * {@code OutOfMemoryError} that occurs while it links a lambda for its first run. Allocates no memory.
      */
     public static Throwable unwrap(Throwable thrown) {
         Throwable cause = thrown instanceof Error ? thrown : null;
@@ -49,7 +55,7 @@ public final class Reserve {
         return thrown;
     }
 
-    /** Frees it. Other threads may take the memory first. */
+    /** Frees the reserve. Other threads may take the freed memory first. */
     public static synchronized void release() {
         held = null;
     }

@@ -6,32 +6,35 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
-/** This node's clients' commands that have kept the machine busy for long, for {@code SLOWLOG}. Thread-safe. */
+/**
+ * The commands of this node's clients that took the state machine a long time to execute, for {@code SLOWLOG}.
+ * Thread-safe.
+ */
 public final class SlowLog {
-    /** As in Redis, so that a long command does not fill the memory. */
+    /** Commands are shortened as in Redis, so that a long command does not fill the memory. */
     private static final int ARGUMENTS = 32;
 
     private static final int CHARACTERS = 128;
 
-    /** In microseconds; below 0 for none. */
+    /** The execution time in microseconds from which a command is logged; negative to log no command. */
     public volatile long slowerThan = 10_000;
-    /** How many are kept. */
+    /** The maximum number of slow commands that are kept. */
     public volatile long most = 128;
 
     private final ArrayDeque<Entry> entries = new ArrayDeque<>();
     private long last;
 
     /**
-     * A slow command.
+     * One command in the slow log.
      *
-     * @param number counts them
+     * @param number the entry's sequential id
      * @param seconds when it ran, since the epoch
      * @param words the command, shortened
      * @param remote its client's address
      */
     public record Entry(long number, long seconds, long micros, List<byte[]> words, String remote) {}
 
-    /** Whether a command that took as long belongs here. */
+    /** Whether a command that took this long belongs in the slow log. */
     public boolean isSlow(long nanos) {
         long least = slowerThan;
         return least >= 0 && nanos / 1_000 >= least;
@@ -78,21 +81,21 @@ public final class SlowLog {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** The newest ones, newest first. */
+    /** Returns the newest slow commands, newest first. */
     public List<Entry> newest(int count) {
         synchronized (entries) {
             return entries.stream().limit(count).toList();
         }
     }
 
-    /** How many there are. */
+    /** Returns the number of commands in the slow log. */
     public int size() {
         synchronized (entries) {
             return entries.size();
         }
     }
 
-    /** Forgets all. */
+    /** Removes all commands from the slow log. */
     public void clear() {
         synchronized (entries) {
             entries.clear();

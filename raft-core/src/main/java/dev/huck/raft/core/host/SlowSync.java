@@ -8,7 +8,7 @@ import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 import jdk.jfr.Timespan;
 
-/** In recordings of Java's Flight Recorder: the disk took long to sync the log. */
+/** A Java Flight Recorder event that reports a slow sync of the log. */
 @Name("huck.SlowSync")
 @Label("Slow sync of the log")
 @Category("Huck")
@@ -22,7 +22,7 @@ public final class SlowSync extends Event {
 
     private SlowSync() {}
 
-    /** Writes it if it was slow and there is a recording. */
+    /** Emits the event if the sync was slow and Flight Recorder is running. */
     public static void record(long nanos) {
         if (nanos >= SLOW_NANOS && FlightRecorder.isInitialized()) {
             SlowSync event = new SlowSync();

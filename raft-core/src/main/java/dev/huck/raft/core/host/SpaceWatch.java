@@ -15,16 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the node's directory periodically. Reports once if the node uses too much space or too little is left, and
- * again when that has improved by a tenth. Stops the node if its directory was deleted or moved: open files keep
- * working, but what is written to them is lost when the process ends. Runs on the {@code files} stage; getters are
+ * Checks the node's directory periodically. Reports once if the node uses too much disk space or too little is left,
+ * and again when that has improved by a tenth. Stops the node if its directory was deleted or moved: open files keep
+ * working, but data written to them is lost when the process ends. Runs on the {@code files} thread; getters are
  * thread-safe.
  */
 public final class SpaceWatch {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
     private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** This much free space is enough on any disk; on small ones, a tenth of the disk is. */
+    /** This much free space is enough on any disk; on a small disk, a tenth of its size is enough. */
     private static final long ENOUGH_BYTES = 4L << 30;
 
     private final Environment environment;
@@ -36,9 +36,9 @@ public final class SpaceWatch {
     /** The store id of the directory; 0 before the first check. */
     private long store;
 
-    /** The result of a check. */
+    /** The result of a disk space check. */
     enum Finding {
-        /** Nothing to report. */
+        /** The node is within its limit, and the disk has enough free space. */
         OK("ok"),
         /** The node uses more space than its limit. */
         BEYOND_BOUND("beyond-bound"),
@@ -53,14 +53,14 @@ public final class SpaceWatch {
         }
     }
 
-    /** Whether there has been a file that says whose directory it is. */
+    /** Whether an earlier check found the node file, which identifies the directory's owner. */
     private boolean wasSeen;
 
     /** How many checks in a row found the node's directory missing or replaced. */
     private int outOfPlace;
 
     /**
-     * Creates the watch.
+     * Creates a monitor that does not check until {@link #start} is called.
      *
      * @param bound bytes that the node may use; 0 for no limit
      */
@@ -71,9 +71,9 @@ public final class SpaceWatch {
     }
 
     /**
-     * Starts checking; does nothing where there is no disk.
+     * Starts the periodic checks; does nothing in an environment without a real disk.
      *
-     * @param listener receives what is reported, on the {@code files} stage
+     * @param listener receives the disk space events, on the {@code files} thread
      */
     public void start(Consumer<NodeEvent> listener) {
         events = listener;
@@ -95,11 +95,11 @@ public final class SpaceWatch {
     private void checkInPlace() throws IOException {
         NodeFile.Copies there = NodeFile.look(environment.disk());
         NodeRecord record = there == null ? null : there.newest();
-        // Another engine has no such file.
+        // The directory of another engine has no node file.
         boolean isInPlace = there == null ? !wasSeen : record == null || store == 0 || record.storeId() == store;
         wasSeen |= there != null;
         outOfPlace = isInPlace ? 0 : outOfPlace + 1;
-        // A single miss may be a disk that did not respond.
+        // A single miss may be caused by a disk that did not respond.
         if (outOfPlace > 1) {
             throw new HuckException.StorageFailed(
                     "ERR the directory of this node is " + (there == null ? "gone" : "now another node's")
@@ -141,7 +141,7 @@ public final class SpaceWatch {
                         : new NodeEvent.SpaceLow(now == Finding.NEARLY_FULL, space.used(), space.free()));
     }
 
-    /** Returns the result for this much space, given the previous result. */
+    /** Returns the status for a measurement. The previous status is needed for hysteresis. */
     static Finding find(Space space, long bound, Finding before) {
         long enough = Math.min(space.total() / 10, ENOUGH_BYTES);
         long wanted = before == Finding.NEARLY_FULL ? enough + enough / 10 : enough;
@@ -152,7 +152,7 @@ public final class SpaceWatch {
         return bound > 0 && space.used() > allowed ? Finding.BEYOND_BOUND : Finding.OK;
     }
 
-    /** The last result. */
+    /** Returns the name of the status found by the last check. */
     public String state() {
         return finding.label;
     }

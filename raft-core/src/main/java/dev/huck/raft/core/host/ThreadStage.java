@@ -11,18 +11,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A stage with its own daemon thread. Submitting a task takes no lock and wakes the thread only if it sleeps. Without
- * tasks or due timers, the thread sleeps.
+ * An event thread backed by its own daemon thread. Submitting a task takes no lock and wakes the thread only if it
+ * sleeps. Without tasks or due timers, the thread sleeps.
  *
- * <p>The thread is never interrupted by us and ignores interrupts by others, as they would close the files it uses.
- * It ends only when the stage is closed, whatever is thrown. Neither closing nor surviving a failure needs memory.
+ * <p>Huck never interrupts the thread, and the thread ignores other interrupts, as they would close the file channels
+ * that it uses. The thread ends only when it is closed, whatever a task throws. Neither closing nor surviving a failure
+ * allocates memory.
  */
 public final class ThreadStage implements Stage {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadStage.class);
 
     /** How many tasks may run before timers are checked again. */
     private static final int BATCH = 64;
-    /** Between attempts to report a failure without memory. Each costs a full garbage collection. */
+    /**
+     * The delay between attempts to report a failure while out of memory. Each attempt costs a full garbage collection.
+     */
     private static final long RETRY_NANOS = 500_000_000L;
 
     private final Thread thread;
@@ -37,8 +40,8 @@ public final class ThreadStage implements Stage {
      * Starts the thread.
      *
      * @param name of the thread
-     * @param failed called with anything a task throws, on this thread and before the next task; must stop the node.
-     *     If it runs out of memory, it is called again until it succeeds or the stage is closed
+     * @param failed called with anything a task throws, on this thread and before the next task; must stop the node. If
+     *     the handler runs out of memory, it is called again until it succeeds or this thread is closed
      */
     public ThreadStage(String name, Consumer<Throwable> failed) {
         this.failed = failed;
@@ -47,7 +50,7 @@ public final class ThreadStage implements Stage {
         thread.start();
     }
 
-    /** {@inheritDoc} Once closed, tasks are dropped. */
+    /** {@inheritDoc} Tasks submitted after closing are dropped. */
     @Override
     public void execute(Runnable task) {
         if (closed) {
@@ -60,7 +63,7 @@ public final class ThreadStage implements Stage {
         }
     }
 
-    /** {@inheritDoc} Thread-safe. Once closed, timers no longer fire. */
+    /** {@inheritDoc} Thread-safe. Timers no longer fire after closing. */
     @Override
     public Timer schedule(long delayNanos, Runnable task) {
         Wait wait = new Wait(System.nanoTime() + delayNanos, task);
@@ -106,7 +109,7 @@ public final class ThreadStage implements Stage {
     private void work() {
         while (true) {
             try {
-                // Read first, so that all tasks submitted before the stage was closed are run.
+                // Read the flag first, so that all tasks submitted before closing are run.
                 boolean last = closed;
                 runDueWaits();
                 if (!runTasks()) {
@@ -134,7 +137,7 @@ public final class ThreadStage implements Stage {
         }
     }
 
-    /** Returns whether there may be more to do. */
+    /** Runs a batch of tasks, and returns whether more tasks may be queued. */
     private boolean runTasks() {
         for (int i = 0; i < BATCH; i++) {
             Runnable task = tasks.poll();
@@ -148,7 +151,7 @@ public final class ThreadStage implements Stage {
 
     private void sleep() {
         asleep.set(true);
-        // A task submitted now either sees that we sleep, or is seen here.
+        // A thread that submits a task now either sees the asleep flag and wakes this thread, or its task is seen here.
         if (tasks.isEmpty() && !closed) {
             Wait first = waits.peek();
             if (first == null) {
@@ -185,7 +188,7 @@ public final class ThreadStage implements Stage {
             LOG.error("{}: a task failed", thread.getName(), thrown);
             LOG.error("{}: the handler for failures failed itself", thread.getName(), again);
         } catch (Throwable unlogged) {
-            // Nobody is left to tell, and the node needs this thread to stop.
+            // Even logging failed. Carry on, because the node needs this thread to shut down.
         }
     }
 

@@ -1,5 +1,5 @@
 /**
- * What exists once per process: the directory and its lock, threads, clocks, monitoring of heap and disk, the memory budget
- * with what each connection takes of it, and counters of clients.
+ * The resources that exist once per process: the directory and its lock, threads, clocks, monitoring of heap and disk,
+ * the memory budget with each connection's share, and client statistics.
  */
 package dev.huck.raft.core.host;

@@ -9,10 +9,10 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A log in memory; it ends with the process.
+ * A log store in memory, whose entries are lost when the process ends.
  *
- * <p>Readers take no lock: they read a view that never changes. An append fills free places of the array after the
- * newest view and publishes a longer one; whatever would change a place that some view shows copies the array instead.
+ * <p>Readers take no lock: they read an immutable view. An append fills free array slots after the newest view and
+ * publishes a longer view; an operation that would change a slot that some view shows copies the array instead.
  */
 public final class MemoryLogStore implements LogStore {
     private static final int SMALLEST = 64;
@@ -20,7 +20,7 @@ public final class MemoryLogStore implements LogStore {
     private volatile View view = new View(LogPosition.START, new LogEntry[SMALLEST], 0, 0);
     private volatile boolean closed;
 
-    /** An empty log. */
+    /** Creates an empty log. */
     public MemoryLogStore() {}
 
     @Override
@@ -131,8 +131,8 @@ public final class MemoryLogStore implements LogStore {
         closed = true;
     }
 
-    /** Entries {@code start} to {@code start + count} of an array whose places so far are never written again. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /** Entries {@code start} to {@code start + count} of an array whose filled slots are never written again. */
+    @SuppressWarnings("ArrayRecordComponent") // these records are never compared, so array equality does not matter
     private record View(LogPosition base, LogEntry[] array, int start, int count) {
         LogPosition last() {
             if (count == 0) {

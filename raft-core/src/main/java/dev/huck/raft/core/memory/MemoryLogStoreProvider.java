@@ -5,10 +5,10 @@ import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.LogStoreProvider;
 import java.nio.file.Path;
 
-/** Opens logs in memory, each a new and empty one. */
+/** Provides in-memory log stores; every call of {@code open} returns a new, empty log. */
 public final class MemoryLogStoreProvider implements LogStoreProvider {
 
-    /** For the service loader. */
+    /** Public constructor for {@code ServiceLoader}. */
     public MemoryLogStoreProvider() {}
 
     @Override

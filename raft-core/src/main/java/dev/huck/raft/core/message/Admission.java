@@ -3,16 +3,20 @@ package dev.huck.raft.core.message;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.core.cluster.Member;
 
-/** How a node without a cluster joins one. Handled by the shell; the core sees only the resulting change. */
+/**
+ * The messages with which a node without a cluster joins one. They are handled outside the consensus core, which sees
+ * only the resulting membership change.
+ */
 public sealed interface Admission extends PeerMessage {
 
     /**
-     * A node asks any member to let it join. A member that does not lead passes the request on to the leader, once.
+     * A node's request to any member to let it join the cluster. A member that is not the leader forwards the request
+     * to the leader, once.
      *
-     * @param member the newcomer's description of itself; as a voter if it is a member already and only reports its
+     * @param member the new node's description of itself; as a voter if it is a member already and only reports its
      *     address
-     * @param passedOn whether a member has already passed this on
-     * @param readmit whether it replaces a silent member of the same name whose directory is lost
+     * @param passedOn whether a member has already forwarded this request
+     * @param readmit whether the node replaces an unresponsive member of the same name whose directory is lost
      * @param basis from the {@link Confirm} that this answers; {@link LogPosition#START} for none
      */
     record JoinRequest(Member member, boolean passedOn, boolean readmit, LogPosition basis) implements Admission {
@@ -27,11 +31,12 @@ public sealed interface Admission extends PeerMessage {
     }
 
     /**
-     * A leader asks whether a request to join still holds: it may be late, its sender gone, and its place taken. Who still
-     * wants it repeats it with this basis. It is carried out if nothing has changed since.
+     * A leader's question whether a join request is still valid: the request may be delayed, and its sender stopped and
+     * replaced. A node that still wants to join repeats its request with this basis. The leader carries out the
+     * repeated request if the configuration and term have not changed since.
      *
-     * @param storeId the newcomer's
-     * @param basis index of the configuration in force, and the leader's term
+     * @param storeId the joining node's store id
+     * @param basis index of the current configuration, and the leader's term
      */
     record Confirm(long storeId, LogPosition basis) implements Admission {
         @Override
@@ -43,9 +48,9 @@ public sealed interface Admission extends PeerMessage {
     /**
      * The answer to a request to join.
      *
-     * @param storeId the newcomer's
-     * @param accepted whether it is, or will be, a member
-     * @param message why not, or the leader's address
+     * @param storeId the joining node's store id
+     * @param accepted whether the node is, or will be, a member
+     * @param message the reason for the refusal, or the leader's address
      */
     record JoinReply(long storeId, boolean accepted, String message) implements Admission {
         @Override
@@ -58,7 +63,7 @@ public sealed interface Admission extends PeerMessage {
      * A leader invites the node at an address to ask to join, because an operator requested it.
      *
      * @param leaderAddress where to send the {@link JoinRequest}
-     * @param learner whether it is to stay a learner
+     * @param learner whether the invited node is to stay a learner
      */
     record Invitation(String leaderAddress, boolean learner) implements Admission {
         @Override
@@ -73,7 +78,7 @@ public sealed interface Admission extends PeerMessage {
      *
      * @param storeId the refused node's store
      * @param number the refused incarnation
-     * @param run its run; any other node that receives this message is not meant
+     * @param run the run id of the refused incarnation; a node with another run id ignores this message
      * @param newest the newest known incarnation
      */
     record Outdated(long storeId, long number, long run, long newest) implements Admission {

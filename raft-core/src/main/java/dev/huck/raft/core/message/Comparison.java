@@ -1,12 +1,12 @@
 package dev.huck.raft.core.message;
 
 /**
- * Nodes compare digests of everything that their machines have applied, and of the results. Handled by the shell;
- * consensus does not depend on it.
+ * The messages with which nodes compare digests of all commands that their state machines have applied, and of the
+ * results. They are handled outside the consensus core, which does not depend on them.
  */
 public sealed interface Comparison extends PeerMessage {
 
-    /** One method for each kind, so that the compiler finds a handler that forgets one. */
+    /** A visitor with one method for each record type, so that the compiler detects a handler that misses a type. */
     interface Handler {
         void on(Report report);
 
@@ -16,9 +16,9 @@ public sealed interface Comparison extends PeerMessage {
     }
 
     /**
-     * Calls the handler's method for this kind.
+     * Calls the handler's method for this record type.
      *
-     * @param handler takes it
+     * @param handler the handler to call
      */
     void handle(Handler handler);
 
@@ -28,11 +28,11 @@ public sealed interface Comparison extends PeerMessage {
     }
 
     /**
-     * How far a machine has come, and its digest there. Sent to all members from time to time.
+     * A state machine's applied index and its digest at that index. Sent to all members periodically.
      *
      * @param storeId the sender's store
      * @param index the last entry applied
-     * @param digest over everything up to there
+     * @param digest the digest of all entries applied up to that index
      * @param wallNanos the sender's wall clock; 0 if the receiver may not understand it
      */
     record Report(long storeId, long index, long digest, long wallNanos) implements Comparison {
@@ -43,9 +43,9 @@ public sealed interface Comparison extends PeerMessage {
     }
 
     /**
-     * Asks for the digest at an entry.
+     * Asks another node for its state machine's digest at a log index.
      *
-     * @param call the asker's number, echoed
+     * @param call a request number, repeated in the reply
      * @param index the entry
      */
     record Question(long call, long index) implements Comparison {
@@ -56,14 +56,15 @@ public sealed interface Comparison extends PeerMessage {
     }
 
     /**
-     * The digest that was asked for.
+     * The reply to a request for the digest at a log index.
      *
-     * @param call echoed
+     * @param call the same value in request and reply
      * @param storeId the sender's store
-     * @param index echoed
+     * @param index the same value in request and reply
      * @param oldest the first entry whose digest the sender still has
-     * @param newest the last one; outside these two the digest means nothing
-     * @param digest over everything up to {@code index}
+     * @param newest the last entry whose digest the sender has; for an index outside this range, {@code digest} is
+     *     meaningless
+     * @param digest the digest of all entries applied up to {@code index}
      */
     record Answer(long call, long storeId, long index, long oldest, long newest, long digest) implements Comparison {
         /** @return whether the sender has the digest */

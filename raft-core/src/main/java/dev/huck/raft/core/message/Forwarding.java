@@ -4,13 +4,13 @@ import dev.huck.raft.api.Command;
 import java.util.List;
 
 /**
- * Clients' commands that a follower forwards to the leader, and the replies. Handled by the shell; the core sees only
- * what is proposed.
+ * The messages with which a follower forwards clients' commands to the leader and gets the replies. They are handled
+ * outside the consensus core, which sees only the resulting proposals.
  *
- * <p>Frames may be lost, repeated or reordered, but a command must be executed at most once. So a link is opened first,
- * with a number from the leader. It belongs to one run of the follower, and to one term in one run of the leader, and
- * its commands have consecutive places in it. Anything that does not arrive exactly in its place closes the link for
- * good.
+ * <p>Frames may be lost, repeated or reordered, but a command must be executed at most once. So the follower first
+ * opens a link, whose id the leader chooses. A link belongs to one run of the follower and to one term in one run of
+ * the leader, and its commands have consecutive sequence numbers. A command that arrives out of sequence closes the
+ * link for good.
  */
 public sealed interface Forwarding extends PeerMessage {
 
@@ -21,12 +21,12 @@ public sealed interface Forwarding extends PeerMessage {
     long to();
 
     /**
-     * A follower asks to open a link.
+     * A follower's request to open a forwarding link to the leader.
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the term in which the receiver leads
-     * @param nonce drawn for this link
+     * @param nonce a random number drawn for this link
      */
     record Open(long from, long to, long term, long nonce) implements Forwarding {
         @Override
@@ -36,12 +36,12 @@ public sealed interface Forwarding extends PeerMessage {
     }
 
     /**
-     * The link is open; the follower's earlier one is closed.
+     * The leader's confirmation that the forwarding link is open; the follower's previous link is closed.
      *
-     * @param from sender
-     * @param to receiver
-     * @param nonce echoed
-     * @param link drawn by the leader
+     * @param from the sender's store id
+     * @param to the receiver's store id
+     * @param nonce the same value in request and reply
+     * @param link the link's id, drawn by the leader
      */
     record Opened(long from, long to, long nonce, long link) implements Forwarding {
         @Override
@@ -51,24 +51,24 @@ public sealed interface Forwarding extends PeerMessage {
     }
 
     /**
-     * A command of a client.
+     * One client command that a follower forwards to the leader.
      *
      * @param connection the client's connection at the follower, unique in the follower's run
-     * @param consistency the consistency of a read, as its place in {@code LOW, MEDIUM, HIGH}; -1 for a write
-     * @param detail of a read, the entry that the state must have applied before; of a write, the number by which the follower
-     *     recognizes it in the log ({@code Origin}), or 0
-     * @param rank of a write that may wait for others ({@code Request.rank}), from protocol 3 on; else 0
+     * @param consistency the consistency of a read, as its position in {@code LOW, MEDIUM, HIGH}; -1 for a write
+     * @param detail for a read, the index that the state machine must have applied first; for a write, the number by
+     *     which the follower recognizes the write in the log ({@code CommandOrigin}), or 0
+     * @param rank the rank of a blocking write ({@code Request.rank}), from protocol 3 on; else 0
      * @param command the command
      */
     record Item(long connection, int consistency, long detail, long rank, Command command) {}
 
     /**
-     * Commands, in the order in which they have to take effect.
+     * A batch of forwarded commands, in the order in which they have to take effect.
      *
-     * @param from sender
-     * @param to receiver
-     * @param link the link
-     * @param place of the first command in the link, from 0
+     * @param from the sender's store id
+     * @param to the receiver's store id
+     * @param link the link's id
+     * @param place the sequence number of the first command in the link, from 0
      * @param items at least one
      */
     record Commands(long from, long to, long link, long place, List<Item> items) implements Forwarding {
@@ -79,21 +79,21 @@ public sealed interface Forwarding extends PeerMessage {
     }
 
     /**
-     * A command's reply.
+     * The leader's reply to one forwarded command.
      *
-     * @param place the command's
-     * @param index the log index that the client has seen with this reply; of a command that waits, its place in the log
-     *     ({@code CommandId.packed})
-     * @param reply the reply, encoded; empty if the command waits for others and will be answered later
+     * @param place the command's sequence number
+     * @param index the log index that the client has seen with this reply; for a blocked command, its position in the
+     *     log ({@code CommandId.packed})
+     * @param reply the encoded reply; empty if the command is blocked and will be answered later
      */
     record Answer(long place, long index, byte[] reply) {}
 
     /**
-     * Replies; those of one connection are in order.
+     * A batch of replies to forwarded commands; the replies for one connection are in order.
      *
-     * @param from sender
-     * @param to receiver
-     * @param link the link
+     * @param from the sender's store id
+     * @param to the receiver's store id
+     * @param link the link's id
      * @param answers at least one
      */
     record Answers(long from, long to, long link, List<Answer> answers) implements Forwarding {
@@ -104,13 +104,13 @@ public sealed interface Forwarding extends PeerMessage {
     }
 
     /**
-     * The leader accepts nothing more from a link.
+     * The leader's notice that it accepts no more commands on a forwarding link.
      *
-     * @param from sender
-     * @param to receiver
-     * @param link the link
-     * @param taken commands from this place on were never executed and never will be; {@link Long#MAX_VALUE} if the
-     *     leader does not know the link and so can't tell
+     * @param from the sender's store id
+     * @param to the receiver's store id
+     * @param link the link's id
+     * @param taken commands from this sequence number on were never executed and never will be; {@link Long#MAX_VALUE}
+     *     if the leader does not know the link and so can't tell
      */
     record Closed(long from, long to, long link, long taken) implements Forwarding {
         @Override
@@ -120,15 +120,16 @@ public sealed interface Forwarding extends PeerMessage {
     }
 
     /**
-     * What a follower still expects, sent now and then while something of it waits. So a lost answer is sent again, and the leader
-     * learns of clients that have left if a {@link Left} was lost. Only sent to nodes that let commands wait.
+     * The forwarded commands for which a follower still expects a reply, sent periodically while one of them is
+     * blocked. The leader then resends lost replies, and learns of disconnected clients if a {@link Left} was lost.
+     * Only sent to nodes that support blocking commands.
      *
-     * @param from sender
-     * @param to receiver
-     * @param link the link
-     * @param next the place of the next command; nothing is said of commands from there on
-     * @param waiting places of commands without an answer of which the follower knows that they wait for others
-     * @param others places of all other commands without an answer
+     * @param from the sender's store id
+     * @param to the receiver's store id
+     * @param link the link's id
+     * @param next the sequence number of the next command; the message says nothing about commands from there on
+     * @param waiting sequence numbers of the unanswered commands that the follower knows to be blocked
+     * @param others sequence numbers of all other unanswered commands
      */
     record Expected(long from, long to, long link, long next, List<Long> waiting, List<Long> others)
             implements Forwarding {
@@ -139,11 +140,12 @@ public sealed interface Forwarding extends PeerMessage {
     }
 
     /**
-     * A client of the follower has left, though one of its commands waits. Only sent to nodes that let commands wait.
+     * A follower's notice that a client has disconnected while one of its commands is blocked. Only sent to nodes that
+     * support blocking commands.
      *
-     * @param from sender
-     * @param to receiver
-     * @param link the link
+     * @param from the sender's store id
+     * @param to the receiver's store id
+     * @param link the link's id
      * @param connection the client's connection at the follower
      */
     record Left(long from, long to, long link, long connection) implements Forwarding {

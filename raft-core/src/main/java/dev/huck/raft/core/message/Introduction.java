@@ -4,20 +4,20 @@ import dev.huck.raft.core.cluster.Member;
 import java.util.List;
 
 /**
- * How nodes that look for each other say where they stand, so that those without a cluster form one together. Handled by the
- * shell.
+ * The message with which nodes that discover each other exchange their bootstrap state, so that nodes without a cluster
+ * can create one together. It is handled outside the consensus core.
  *
- * @param asks whether the receiver is to introduce itself too
- * @param name under which the sender looks for others; empty for none
- * @param expect how many nodes the sender forms a cluster with; 0 if it forms none
+ * @param asks whether the receiver is to reply with its own announcement
+ * @param name the name under which the sender discovers other nodes; empty for none
+ * @param expect the number of nodes with which the sender bootstraps a cluster; 0 if it does not bootstrap one
  * @param member the sender's description of itself
- * @param promisedTo store id of the node whose cluster it waits for; 0 for none
- * @param known host:port of others that it has met, as the receiver may know fewer
+ * @param promisedTo store id of the node whose new cluster the sender has promised to join; 0 for none
+ * @param known host:port of the other nodes that the sender has discovered, as the receiver may know fewer
  */
 public record Introduction(boolean asks, String name, int expect, Member member, long promisedTo, List<String> known)
         implements PeerMessage {
 
-    /** Makes an immutable copy. */
+    /** Makes an immutable copy of the list of addresses. */
     public Introduction {
         known = List.copyOf(known);
     }

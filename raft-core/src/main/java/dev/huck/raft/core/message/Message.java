@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface Message extends PeerMessage {
 
-    /** One method for each kind, so that the compiler finds a handler that forgets one. */
+    /** A visitor with one method for each record type, so that the compiler detects a handler that misses a type. */
     interface Handler {
         void on(PreVote request);
 
@@ -51,9 +51,9 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * Calls the handler's method for this kind.
+     * Calls the handler's method for this record type.
      *
-     * @param handler takes it
+     * @param handler the handler to call
      */
     void handle(Handler handler);
 
@@ -71,7 +71,9 @@ public sealed interface Message extends PeerMessage {
     /** @return the sender's term; in a pre-vote request, the term that it would campaign in */
     long term();
 
-    /** @return whether a receiver that is in an earlier term enters the sender's first (Raft §5.1) */
+    /**
+     * @return whether a receiver in an earlier term first adopts the sender's term (Raft §5.1)
+     */
     default boolean movesTerm() {
         return true;
     }
@@ -79,8 +81,8 @@ public sealed interface Message extends PeerMessage {
     /**
      * Asks whether an election could be won, without disturbing the cluster (dissertation §9.6).
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the term that the sender would campaign in
      * @param last the sender's last entry
      */
@@ -97,14 +99,14 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * Answers {@link PreVote}; never mistaken for a vote.
+     * Answers {@link PreVote}. It is a separate message type, so that it is never mistaken for a vote.
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the requested term if granted, else the sender's own
      * @param granted whether the sender would vote for the receiver
-     * @param committed the last entry of its own log, up to the index of the candidate's last entry, that the sender
-     *     knows to be committed
+     * @param committed the last entry that the sender knows to be committed, at most at the index of the candidate's
+     *     last entry
      */
     record PreVoteReply(long from, long to, long term, boolean granted, LogPosition committed) implements Message {
         @Override
@@ -121,8 +123,8 @@ public sealed interface Message extends PeerMessage {
     /**
      * Asks for a vote (Raft §5.2).
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the sender's term
      * @param last the sender's last entry
      * @param transfer whether the leader itself asked for this election, after giving up its lease
@@ -137,8 +139,8 @@ public sealed interface Message extends PeerMessage {
     /**
      * Answers {@link RequestVote}.
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the sender's term
      * @param granted whether the vote is given; if so, it is already durable
      */
@@ -150,18 +152,19 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * Entries, or a heartbeat if there are none (Raft §5.3).
+     * The AppendEntries request: carries log entries, or is a heartbeat if it has none (Raft §5.3).
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the leader's term
-     * @param stream the replication stream: unique per leader, term and restart of the peer's pipeline; echoed
-     * @param round the newest round that the leader has opened; echoed, which confirms that the sender of this message
-     *     still led after opening it
+     * @param stream the replication stream: unique per leader, term and restart of the peer's pipeline; repeated in the
+     *     reply
+     * @param round the leader's newest heartbeat round; repeated in the reply, which confirms that the sender was still
+     *     leader after starting that round
      * @param previous the entry before the first
      * @param entries consecutive entries after {@code previous}
      * @param commit the leader's commit index
-     * @param applied since version 2 of the protocol: how far the leader's machine has come; null in version 1
+     * @param applied since version 2 of the protocol: the leader's applied index; null in version 1
      */
     record Append(
             long from,
@@ -176,10 +179,10 @@ public sealed interface Message extends PeerMessage {
             implements Message {
 
         /**
-         * A message of version 1.
+         * Creates the message as in version 1 of the protocol, without the applied index.
          *
-         * @param from sender
-         * @param to receiver
+         * @param from the sender's store id
+         * @param to the receiver's store id
          * @param term the leader's term
          * @param stream the replication stream
          * @param round the newest round
@@ -206,31 +209,31 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * How far a node's machine has come, and a digest of its history. For people and for comparisons: nothing in the
-     * protocol depends on it.
+     * The applied index of a node's state machine, and a digest of its history. It is informational: the safety of the
+     * protocol does not depend on it.
      *
-     * @param index the last entry that the machine has applied
-     * @param digest of the history up to there; 0 where none is kept
+     * @param index the last entry that the state machine has applied
+     * @param digest the digest of the history up to that index; 0 if none is kept
      */
     record Applied(long index, long digest) {}
 
     /**
      * Answers {@link Append}.
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the sender's term
-     * @param stream echoed
-     * @param round echoed
+     * @param stream the same value in request and reply
+     * @param round the same value in request and reply
      * @param accepted whether {@code previous} matched
-     * @param match if accepted: up to here the sender's log equals the leader's and counts as durable at the cluster's
-     *     level
-     * @param synced up to here that part of the log is on disk
+     * @param match if accepted: the index up to which the sender's log matches the leader's and counts as durable at
+     *     the cluster's durability level
+     * @param synced the index up to which the matching entries are synced to disk
      * @param hint if not accepted, where the leader should try next: the sender's last entry at or before the conflict
      *     whose term may match
-     * @param nonce to be echoed in {@link CatchUp}: the sender is recovering, and what it holds does not count towards
-     *     a commit; 0 if it is not recovering
-     * @param applied how far the sender's machine has come, if the leader's last message used version 2; else null
+     * @param nonce to be returned in {@link CatchUp}: the sender is recovering, and its entries do not count towards a
+     *     commit; 0 if it is not recovering
+     * @param applied the sender's applied index, if the leader's last message used version 2; else null
      */
     record AppendReply(
             long from,
@@ -247,18 +250,18 @@ public sealed interface Message extends PeerMessage {
             implements Message {
 
         /**
-         * A message of version 1.
+         * Creates the reply as in version 1 of the protocol, without the applied index.
          *
-         * @param from sender
-         * @param to receiver
+         * @param from the sender's store id
+         * @param to the receiver's store id
          * @param term the sender's term
-         * @param stream echoed
-         * @param round echoed
+         * @param stream the same value in request and reply
+         * @param round the same value in request and reply
          * @param accepted whether {@code previous} matched
-         * @param match up to here the logs are equal
-         * @param synced up to here that part of the log is on disk
+         * @param match the index up to which the logs match
+         * @param synced the index up to which the matching entries are synced to disk
          * @param hint where the leader should try next
-         * @param nonce as described above
+         * @param nonce the sender's recovery nonce; 0 if it is not recovering
          */
         public AppendReply(
                 long from,
@@ -281,18 +284,18 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * The leader asks a member to send a piece of its newest snapshot to another member. Every snapshot covers only
-     * committed entries, so any member's will do. The receiver of the piece answers the leader.
+     * The leader's request that a member send a chunk of its newest snapshot to another member. Every snapshot covers
+     * only committed entries, so any member's snapshot will do. The receiver of the chunk replies to the leader.
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the leader's term
-     * @param peer the member that needs the piece
-     * @param stream of the leader and that peer
+     * @param peer the member that needs the chunk
+     * @param stream the replication stream between the leader and that peer
      * @param round the leader's newest round
-     * @param position the snapshot it began with; {@link LogPosition#START} for the newest
-     * @param offset where the piece begins
-     * @param base what the snapshot must at least cover: the leader's log begins after it
+     * @param position the snapshot that the transfer began with; {@link LogPosition#START} for the newest snapshot
+     * @param offset where the chunk begins
+     * @param base the index that the snapshot must at least cover: the leader's log begins after it
      */
     record ServeChunk(
             long from,
@@ -312,15 +315,15 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * Answers {@link ServeChunk} when no piece is sent: either there is no readable snapshot that is new enough, or a
-     * piece is already being read for that peer.
+     * Answers {@link ServeChunk} when no chunk is sent: either there is no readable snapshot that is new enough, or a
+     * chunk is already being read for that peer.
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the leader's term
-     * @param peer echoed
-     * @param stream echoed
-     * @param reading true in the second case
+     * @param peer the same value in request and reply
+     * @param stream the same value in request and reply
+     * @param reading true if a chunk is already being read for that peer
      */
     record NoChunk(long from, long to, long term, long peer, long stream, boolean reading) implements Message {
         @Override
@@ -330,19 +333,19 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * A piece of a snapshot (Raft §7), from the leader or from a member that it asked to {@linkplain ServeChunk send
-     * it}.
+     * A chunk of a snapshot (Raft §7), from the leader or from a member that it asked to
+     * {@linkplain ServeChunk send it}.
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the leader's term
-     * @param leader the node to answer
-     * @param stream echoed
-     * @param round echoed
-     * @param position what the snapshot covers
+     * @param leader the leader's store id, to which the receiver replies
+     * @param stream the replication stream; repeated in the reply
+     * @param round the leader's heartbeat round; repeated in the reply
+     * @param position the last entry that the snapshot covers
      * @param total the file's length in bytes
-     * @param offset where the piece belongs
-     * @param bytes the piece
+     * @param offset where the chunk belongs
+     * @param bytes the chunk
      */
     record InstallSnapshot(
             long from,
@@ -365,14 +368,14 @@ public sealed interface Message extends PeerMessage {
     /**
      * Answers {@link InstallSnapshot}.
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the sender's term
-     * @param stream echoed
-     * @param round echoed
-     * @param position echoed
-     * @param next offset of the piece that the sender needs next
-     * @param done whether the sender has everything that the snapshot covers, from this snapshot or otherwise
+     * @param stream the same value in request and reply
+     * @param round the same value in request and reply
+     * @param position the same value in request and reply
+     * @param next offset of the chunk that the sender needs next
+     * @param done whether the sender has all entries that the snapshot covers, from this snapshot or otherwise
      * @param match if done: as in {@link AppendReply}
      * @param nonce as in {@link AppendReply}
      */
@@ -395,10 +398,11 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * Tells a voter to campaign at once, because the leader is handing over (dissertation §3.10).
+     * Tells a voter to start an election at once, because the leader is transferring leadership to it (dissertation
+     * §3.10).
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the leader's term
      */
     record TimeoutNow(long from, long to, long term) implements Message {
@@ -409,13 +413,13 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * Answers a nonce that came with an {@link AppendReply} or {@link SnapshotReply}. Once the receiver has everything
-     * on disk that this leader had at that time, it has recovered.
+     * The leader's answer to a recovery nonce in an {@link AppendReply} or {@link SnapshotReply}. The receiver has
+     * recovered once it has synced all entries that the leader had when the nonce arrived.
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the leader's term
-     * @param nonce echoed
+     * @param nonce the same value in request and reply
      * @param index the leader's last entry when it received the nonce
      */
     record CatchUp(long from, long to, long term, long nonce, long index) implements Message {
@@ -426,13 +430,13 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * Sent to every voter by a recovering voter that does not hear a leader, to ask for their state. Does not change
-     * anybody's term.
+     * Asks a voter for its state. A recovering voter that has no contact with a leader sends this message to every
+     * voter. It changes no node's term.
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the sender's term
-     * @param nonce drawn for this round of questions
+     * @param nonce a random number drawn for this round of queries
      */
     record Query(long from, long to, long term, long nonce) implements Message {
         @Override
@@ -449,15 +453,16 @@ public sealed interface Message extends PeerMessage {
     /**
      * Answers {@link Query}. Does not change anybody's term.
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the sender's term
-     * @param nonce echoed
+     * @param nonce the same value in request and reply
      * @param run random number drawn when the sender started
-     * @param recovering whether it may have forgotten what it acknowledged, or can't get it back without a leader
-     * @param hearsLeader whether it hears a leader, or is one
+     * @param recovering whether the sender may have lost entries that it acknowledged, or can't restore lost entries
+     *     without a leader
+     * @param hearsLeader whether the sender is in contact with a leader, or is the leader
      * @param last the sender's last entry
-     * @param configuration in force at the sender
+     * @param configuration the sender's current configuration
      */
     record QueryReply(
             long from,
@@ -482,13 +487,13 @@ public sealed interface Message extends PeerMessage {
     }
 
     /**
-     * A node that has lost entries asks another node for them while there is no leader. Does not change anybody's term.
+     * Asks another node for entries that the sender has lost, while there is no leader. It changes no node's term.
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the sender's term
      * @param previous the entry before the first missing one
-     * @param known the first entry after the missing ones whose term it knows
+     * @param known the first entry after the missing ones whose term the sender knows
      */
     record Fetch(long from, long to, long term, LogPosition previous, LogPosition known) implements Message {
         @Override
@@ -505,11 +510,12 @@ public sealed interface Message extends PeerMessage {
     /**
      * Answers {@link Fetch}. Does not change anybody's term.
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the sender's term
-     * @param previous echoed
-     * @param holds {@code known}, if the log that the entries come from holds it; else {@link LogPosition#START}
+     * @param previous the same value in request and reply
+     * @param holds the request's {@code known} position, if the log that the entries come from contains it; else
+     *     {@link LogPosition#START}
      * @param entries the entries after {@code previous}, from a log that holds {@code previous}; empty if the sender
      *     has none
      */
@@ -529,12 +535,11 @@ public sealed interface Message extends PeerMessage {
     /**
      * Asks the leader for a read index (dissertation §6.4), on behalf of all reads that are waiting at the sender.
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the sender's term
-     * @param token drawn at random for each of the sender's rounds, so that an answer to an earlier round, even one
-     *     before a restart, is never mistaken for an answer to this one; reused only to repeat a request for the same
-     *     reads
+     * @param token drawn at random for each request, so that a reply to an earlier request, even one from before a
+     *     restart, is never mistaken for a reply to this one; reused only to repeat a request for the same reads
      */
     record ReadIndexRequest(long from, long to, long term, long token) implements Message {
         @Override
@@ -547,11 +552,11 @@ public sealed interface Message extends PeerMessage {
      * Answers {@link ReadIndexRequest} once a quorum has confirmed the leader in a round that was sent after the
      * request arrived.
      *
-     * @param from sender
-     * @param to receiver
+     * @param from the sender's store id
+     * @param to the receiver's store id
      * @param term the leader's term
-     * @param token echoed
-     * @param index the read index: a state that has applied it is new enough
+     * @param token the same value in request and reply
+     * @param index the read index: the reads may be answered once the state machine has applied it
      */
     record ReadIndexReply(long from, long to, long term, long token, long index) implements Message {
         @Override

@@ -1,12 +1,12 @@
 package dev.huck.raft.core.message;
 
 /**
- * What nodes say to each other: messages of the consensus protocol, introductions, requests to join, roles, digests of machines, and
- * forwarded commands.
+ * A message between nodes: a Raft message, a bootstrap announcement, a join message, a member status poll, a state
+ * machine digest, or a forwarded command.
  */
 public sealed interface PeerMessage permits Message, Admission, Introduction, RollCall, Forwarding, Comparison {
 
-    /** One method for each kind, so that the compiler finds a handler that forgets one. */
+    /** A visitor with one method for each record type, so that the compiler detects a handler that misses a type. */
     interface Handler {
         void on(Message consensus);
 
@@ -44,9 +44,9 @@ public sealed interface PeerMessage permits Message, Admission, Introduction, Ro
     }
 
     /**
-     * Calls the handler's method for this kind.
+     * Calls the handler's method for this record type.
      *
-     * @param handler takes it
+     * @param handler the handler to call
      */
     void handle(Handler handler);
 }

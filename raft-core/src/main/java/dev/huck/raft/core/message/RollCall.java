@@ -5,17 +5,20 @@ import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Asks nodes how they are, for people. Handled by the shell; nothing is decided by it. */
+/**
+ * The messages that poll the members for their status, for display to operators. They are handled outside the consensus
+ * core, and no decision depends on them.
+ */
 public sealed interface RollCall extends PeerMessage {
 
     /**
-     * Asks the node at an address.
+     * Asks the node at an address for its role and, optionally, its statistics.
      *
-     * @param call the asker's number, echoed
-     * @param detailed whether to send figures; from version 3 of the protocol on
+     * @param call a request number, repeated in the reply
+     * @param detailed whether the reply is to include statistics; from version 3 of the protocol on
      */
     record Question(long call, boolean detailed) implements RollCall {
-        /** Asks only for the role. */
+        /** Creates a request that asks only for the node's role. */
         public Question(long call) {
             this(call, false);
         }
@@ -27,19 +30,19 @@ public sealed interface RollCall extends PeerMessage {
     }
 
     /**
-     * How the node is that was asked.
+     * The status of the node that was polled.
      *
-     * @param call echoed
+     * @param call the same value in request and reply
      * @param storeId its store
      * @param role its role
-     * @param figures what it counts, by name; empty if it was only asked for its role
+     * @param figures the node's statistics, by name; empty if it was only asked for its role
      */
     record Answer(long call, long storeId, Role role, Map<String, Long> figures) implements RollCall {
         public Answer {
             figures = Collections.unmodifiableMap(new TreeMap<>(figures));
         }
 
-        /** Tells only the role. */
+        /** Creates a reply that reports only the node's role. */
         public Answer(long call, long storeId, Role role) {
             this(call, storeId, role, new TreeMap<>());
         }

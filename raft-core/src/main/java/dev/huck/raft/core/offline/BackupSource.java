@@ -17,15 +17,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file that {@code --restore} names, and what every engine checks before it writes anything. A check that fails throws
- * {@link HuckException.StartFailed}.
+ * The backup file that {@code --restore} names, and the checks that every engine runs on it before writing anything. A
+ * check that fails throws {@link HuckException.StartFailed}.
  *
  * @param path the file
  */
 public record BackupSource(Path path) {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
-    /** Opens the file for reading. */
+    /** Opens the backup file for reading. */
     public Disk.File open() throws IOException {
         if (!Files.isRegularFile(path)) {
             throw refused(Files.exists(path) ? "it is not a file" : "there is no such file");
@@ -33,7 +33,7 @@ public record BackupSource(Path path) {
         return ReadOnlyDisk.openFile(path);
     }
 
-    /** Verifies the whole file. */
+    /** Verifies the checksums of the whole backup file. */
     public BackupFile check(Disk.File file) throws IOException {
         try {
             return BackupFile.check(file, path.toString());
@@ -42,7 +42,10 @@ public record BackupSource(Path path) {
         }
     }
 
-    /** Only the machine notices a backup of another program. Returns the command with which the machine goes on. */
+    /**
+     * Loads the backup into a state machine, because only the state machine can detect a backup of another program.
+     * Returns the command, if any, that the state machine wants executed first after the restore.
+     */
     public Optional<Command> tryMachine(BackupFile backup, Machine machine) throws IOException {
         try {
             backup.read(in -> load(in, machine));
@@ -56,7 +59,7 @@ public record BackupSource(Path path) {
         }
     }
 
-    /** Reads the content of a snapshot into a new machine, which has to read all of it. */
+    /** Reads the content of a snapshot into a new state machine, and fails unless the state machine reads all of it. */
     public static void load(DataInput in, Machine machine) throws IOException {
         Clients.read(in);
         machine.restore(in);
@@ -65,7 +68,7 @@ public record BackupSource(Path path) {
         } catch (EOFException e) {
             return;
         }
-        // A machine that reads little would take the beginning of anything for its own.
+        // A state machine that reads only a few bytes would accept the beginning of any file as its own data.
         throw new IOException("it has more data than this program reads");
     }
 

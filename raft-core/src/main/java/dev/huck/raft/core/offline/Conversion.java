@@ -83,7 +83,7 @@ final class Conversion implements DirectoryChange {
                 try (LogStore to = after.open(fresh, Durability.HIGH)) {
                     LogPieces.copy(from, from.base(), from.last().index(), to);
                 }
-                // Reopened, to compare what a start will find.
+                // Reopen the copy, to compare the entries that a starting node will read.
                 try (LogStore to = after.open(fresh, Durability.HIGH)) {
                     LogPieces.compare(from, to);
                 }

@@ -8,7 +8,7 @@ import dev.huck.raft.core.storage.NodeFile;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Repairs damage as the node's next start would. */
+/** Repairs damage in a stopped node's directory in the same way as the node's next start would. */
 final class DirectoryRepair implements DirectoryChange {
     private final StoppedNode node;
     private final boolean isOpened;
@@ -56,7 +56,10 @@ final class DirectoryRepair implements DirectoryChange {
         return steps;
     }
 
-    /** If the content and end of the log are known, its intact entries are kept. */
+    /**
+     * Whether the log can be truncated at the damage, keeping its intact entries: the damaged index and the log's end
+     * must be known.
+     */
     private boolean isCut(DirectoryDamage first) {
         return first.index() > 0 && isOpened;
     }

@@ -11,21 +11,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A command that no node gets past, and everything after it in the log. The commands before it in the same entry stay,
- * as their replies may have been sent.
+ * The commands that an operator drops from the log: a command at which every node fails, and all commands after it. The
+ * commands before it in the same entry stay, as their replies may have been sent.
  *
  * @param index the command's entry
  * @param ordinal how many commands of the entry come before it
  * @param last the end of the log
  */
 record DroppedCommands(long index, int ordinal, long last) {
-    /** The engine does nothing for a command that it does not know. */
+    /** Replaces a dropped command: the engine ignores an engine command that it does not know. */
     private static final Command NOTHING = Command.of(SessionTag.ENGINE, "dropped");
 
     /**
-     * Looks the command up.
+     * Finds the first command to drop in the log.
      *
-     * @throws HuckException.StartFailed if it is not there to be dropped
+     * @throws HuckException.StartFailed if the log has no such command, or a snapshot already covers it
      */
     static DroppedCommands from(StoppedNode node, Found found, long index, int ordinal) {
         long covered = found.snapshot().index();
@@ -52,7 +52,7 @@ record DroppedCommands(long index, int ordinal, long last) {
         return new HuckException.StartFailed("ERR " + why, null);
     }
 
-    /** Describes the first one. */
+    /** Describes the first dropped command by its position in the log. */
     String first() {
         return "command " + index + ":" + ordinal;
     }
@@ -64,7 +64,7 @@ record DroppedCommands(long index, int ordinal, long last) {
                 + " writes may be lost.";
     }
 
-    /** Removes them from a copy of the log that has their entry. */
+    /** Removes the dropped commands from a copy of the log that contains their entry. */
     void removeFrom(LogStore log) throws IOException {
         List<LogEntry> shortened = new ArrayList<>();
         log.read(index, entry -> {

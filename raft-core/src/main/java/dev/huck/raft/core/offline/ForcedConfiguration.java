@@ -40,12 +40,13 @@ import org.jspecify.annotations.Nullable;
  * leader among themselves, and each side would accept the other's messages. With different ids, they refuse each other
  * and log why.
  *
- * <p>The id is written first, together with a term that no other node knows; then the entry that makes this node the
- * only voter. After a crash between the two, the node can't win an election, as no other node is in its cluster, and
- * this can be repeated. In the opposite order, there would be a leader in the old cluster that was never elected.
+ * <p>The new cluster id is written first, together with a term that no other node knows; then the entry that makes this
+ * node the only voter. After a crash between the two writes, the node can't win an election, as no other node is in its
+ * cluster, and the operation can be repeated. In the opposite order, the old cluster would have a leader that was never
+ * elected.
  */
 final class ForcedConfiguration implements DirectoryChange {
-    /** The name of a node whose identity is lost. */
+    /** The name given to a node whose identity is lost. */
     private static final String SURVIVOR = "survivor";
 
     private final StoppedNode node;
@@ -124,7 +125,7 @@ final class ForcedConfiguration implements DirectoryChange {
                 .toList();
     }
 
-    /** The last entry that stays. */
+    /** Returns the index of the last entry that is kept. */
     private long end() {
         return dropped == null ? found.usable().index() : dropped.index();
     }
@@ -216,14 +217,14 @@ final class ForcedConfiguration implements DirectoryChange {
             try (NodeFile file = NodeFile.open(environment.disk())) {
                 file.write(alone(environment.random().nextLong()));
                 if (found.isLogWhole() && dropped == null) {
-                    RemnantFile.delete(environment.disk()); // It does not belong to the log that was checked.
+                    RemnantFile.delete(environment.disk()); // An existing salvaged tail does not belong to the intact log that was checked.
                 } else {
                     salvage(environment, kept);
                 }
                 try (OfflineStart log = OfflineStart.begin(environment, file)) {
                     append(environment, log);
                 }
-                // If the log was missing, that has been recorded as a loss.
+                // If the log was missing, opening it has recorded a data loss, which is cleared here.
                 file.write(Objects.requireNonNull(file.record()).withLoss(Loss.NONE));
             }
             return List.of(
@@ -234,8 +235,8 @@ final class ForcedConfiguration implements DirectoryChange {
     }
 
     /**
-     * Creates the record of a node without known members: what is recorded about the old ones no longer counts, and no
-     * other node could send missing entries.
+     * Creates the node record for the new one-node cluster. The incarnations of the old members and any pending
+     * recovery are cleared, as no other node could send missing entries.
      */
     private NodeRecord alone(long random) {
         return record.withCluster(random == 0 ? 1 : random)
@@ -261,7 +262,7 @@ final class ForcedConfiguration implements DirectoryChange {
                 long through = Math.min(from.last().index(), end());
                 LogPieces.copy(from, found.snapshot(), through, to);
             } catch (CorruptLogException e) {
-                to.reset(found.snapshot()); // It can't be opened, so none of its entries were counted.
+                to.reset(found.snapshot()); // The log can't be opened, so the scan counted none of its entries as usable.
             }
             addRemnant(environment.disk(), to);
             if (dropped != null) {
@@ -270,11 +271,11 @@ final class ForcedConfiguration implements DirectoryChange {
             to.sync();
         }
         LogFolder.replace(environment.disk(), Conversion.FRESH, kept);
-        // Otherwise the node would wait for entries that no node has any more.
+        // Delete the salvaged tail, or the node would wait for entries that no node has any more.
         RemnantFile.delete(environment.disk());
     }
 
-    /** An earlier repair may have left entries beside the log. */
+    /** Appends the entries that an earlier repair has left in the salvaged tail. */
     private void addRemnant(Disk disk, LogStore to) throws IOException {
         if (to.last().index() < end()) {
             try (RemnantFile remnant = Objects.requireNonNull(RemnantFile.open(disk))) {

@@ -28,13 +28,13 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The content of a directory, read once from beginning to end, and its damage. */
+/** The result of reading a node's directory from beginning to end: its content and any damage. */
 final class Found {
     private static final String NODE = "node";
     private static final String LOG = "log";
-    /** Files of the log store other than entries, such as an index. */
+    /** The name under which damage is reported in log store files other than entries, such as an index. */
     static final String LOG_FILES = "log/";
-    /** What remains of a truncated log. */
+    /** The name of the file with the salvaged tail of a truncated log. */
     static final String REMNANT = "remnant";
 
     private final Consumer<DirectoryDamage> damages;
@@ -55,7 +55,7 @@ final class Found {
     private LogPosition usable = LogPosition.START;
 
     private boolean contradicts;
-    /** Where the log ended before it was truncated because of damage, until it is complete again. */
+    /** Where the log ended before it was truncated because of damage; only set until the log is complete again. */
     private LogPosition before = LogPosition.START;
 
     private Found(Consumer<DirectoryDamage> damages) {
@@ -63,10 +63,10 @@ final class Found {
     }
 
     /**
-     * Reads a directory.
+     * Reads and verifies all files in a node's directory.
      *
      * @param log opens a copy of the log
-     * @param damages receives what is damaged
+     * @param damages receives each damage that is found
      * @throws IOException if something can't be read for another reason than damage
      */
     static Found in(Disk disk, LogFolder log, Consumer<DirectoryDamage> damages) throws IOException {
@@ -191,7 +191,7 @@ final class Found {
         }
     }
 
-    /** Continues from the snapshot, unless the log has a different entry at its position. */
+    /** Extends the usable entries by the next one, unless the log has a different entry at the snapshot's position. */
     private void follow(LogPosition next) {
         contradicts |= next.index() == usable.index() && next.term() != usable.term();
         if (next.index() == usable.index() + 1 && !contradicts) {
@@ -209,12 +209,14 @@ final class Found {
                     configuration = carried;
                 }
             }
-        } catch (RuntimeException e) { // The checksum is right: a newer version wrote it, or there is a bug.
+        } catch (RuntimeException e) { // The entry's checksum is correct, so a newer version wrote the entry, or there is a bug.
             report(LOG, entry.index(), "entry " + entry.index() + " can't be decoded by this version of Huck: " + e);
         }
     }
 
-    /** Checks, as a start does, whether intact parts fit together. */
+    /**
+     * Checks, as a starting node does, whether the intact node file, snapshots and log are consistent with each other.
+     */
     private void checkTogether() {
         NodeRecord node = record;
         if (node == null || (backend == null && !node.founded())) {
@@ -274,7 +276,7 @@ final class Found {
         return last.index() > 0;
     }
 
-    /** Returns what the newest intact snapshot covers. */
+    /** Returns the position of the last entry that the newest intact snapshot covers. */
     LogPosition snapshot() {
         return snapshots.isEmpty() ? LogPosition.START : snapshots.get(0).position();
     }
@@ -284,7 +286,7 @@ final class Found {
         return usable;
     }
 
-    /** Returns the newest term found anywhere. */
+    /** Returns the newest term in the node file, the log and the snapshots. */
     long newestTerm() {
         long logged = Math.max(last.term(), snapshot().term());
         return record == null ? logged : Math.max(logged, record.hardState().term());
@@ -295,7 +297,7 @@ final class Found {
         return configuration;
     }
 
-    /** One past the last stamp that is used. */
+    /** Returns one more than the last timestamp used in the log and snapshots. */
     long stampEnd() {
         return stampEnd;
     }

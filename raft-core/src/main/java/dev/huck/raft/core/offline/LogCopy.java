@@ -79,17 +79,17 @@ final class LogCopy implements AutoCloseable {
         return ofOriginal(repaired);
     }
 
-    /** Why the log can't be opened; empty if it can. */
+    /** Returns why the log can't be opened; empty if it can be opened. */
     String damage() {
         return damage == null ? "" : ofOriginal(damage.getMessage());
     }
 
-    /** The entry because of which it can't be opened; 0 if unknown. */
+    /** Returns the index of the damaged entry that prevents opening the log; 0 if unknown. */
     long damagedIndex() {
         return damage == null ? 0 : damage.index();
     }
 
-    /** Disk space that the original takes. */
+    /** Returns the disk space that the original log takes, in bytes. */
     long bytes() {
         return bytes;
     }

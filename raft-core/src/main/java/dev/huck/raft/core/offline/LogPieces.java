@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Reads logs in chunks, so that logs of any length can be copied and compared. */
+/** Copies and compares logs in chunks, so that a log of any length can be handled in bounded memory. */
 final class LogPieces {
     /** At most this many bytes are in memory at once, plus one entry. */
     static final long PIECE = 4 << 20;
@@ -20,7 +20,7 @@ final class LogPieces {
      *
      * @param base the position after which the copy starts; need not be in the log any more
      * @param through index of the last entry
-     * @param to is synced on return
+     * @param to the target log, which is synced on return
      */
     static void copy(LogStore from, LogPosition base, long through, LogStore to) throws IOException {
         if (!base.equals(LogPosition.START)) {

@@ -5,21 +5,21 @@ import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
 import java.io.IOException;
 
-/** Reads a log, skipping damaged entries. */
+/** Reads a log's entries, reporting and skipping the damaged ones. */
 final class LogScan {
     private LogScan() {}
 
-    /** Receives the entries. */
+    /** Receives the intact and the damaged entries of a log scan. */
     interface Sink {
-        /** An intact entry. */
+        /** Called for each intact entry. */
         void whole(LogEntry entry);
 
-        /** Damaged or missing entries. */
+        /** Called for each range of damaged or missing entries. */
         void damaged(long index, long through, String what);
     }
 
     /**
-     * Reads entries.
+     * Reads a range of entries and passes them to the visitor.
      *
      * @param from index of the first
      * @param to index of the last

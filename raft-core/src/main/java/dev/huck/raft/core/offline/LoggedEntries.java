@@ -9,13 +9,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
 
-/** Converts log entries for display. */
+/** Decodes log entries into the form in which they are displayed. */
 final class LoggedEntries {
     private static final long NANOS = 1_000_000_000L;
 
     private LoggedEntries() {}
 
-    /** Returns the replicated time. */
+    /** Converts a timestamp in replicated time to an instant. */
     static Instant time(long stamp) {
         return Instant.ofEpochSecond(Math.floorDiv(stamp, NANOS), Math.floorMod(stamp, NANOS));
     }
@@ -33,7 +33,7 @@ final class LoggedEntries {
                 default ->
                     damaged(entry.index(), "it has the type " + Entries.type(payload) + ", written by a newer version");
             };
-        } catch (RuntimeException e) { // The checksum is right: a newer version wrote it, or there is a bug.
+        } catch (RuntimeException e) { // The entry's checksum is correct, so a newer version wrote the entry, or there is a bug.
             return damaged(entry.index(), "this version of Huck can't decode it: " + e);
         }
     }

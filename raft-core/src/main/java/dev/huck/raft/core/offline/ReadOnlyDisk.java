@@ -27,7 +27,7 @@ public final class ReadOnlyDisk implements Disk {
         return openFile(directory.resolve(name));
     }
 
-    /** Opens any file. */
+    /** Opens a file at any path for reading. */
     public static Disk.File openFile(Path path) throws IOException {
         return new ReadOnlyFile(FileChannel.open(path, StandardOpenOption.READ));
     }

@@ -33,11 +33,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a new cluster of one node with the data, the time and the sessions of a backup.
+ * Starts a new cluster of one node with the data, the replicated time and the client sessions of a backup.
  *
- * <p>The file {@code node} is written last. Until it exists, this can be repeated after a crash, and a start without the
- * backup is refused. The file {@code node.restored} says which backup the directory comes from, so that a node can be
- * started again with the same options.
+ * <p>The file {@code node} is written last. Until that file exists, the restore can be repeated after a crash, and a
+ * start without the backup is refused. The file {@code node.restored} says which backup the directory comes from, so
+ * that a node can be started again with the same options.
  */
 public final class Restore {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
@@ -55,12 +55,12 @@ public final class Restore {
     }
 
     /**
-     * Restores the backup that the options name, if they do and the directory has no node yet.
+     * Restores the backup that the options name, if they name one and the directory has no node yet.
      *
-     * @param environment the node's, with the locked directory
-     * @param options the node's
+     * @param environment the node's environment, with the locked directory
+     * @param options the node's options
      * @param address at which others reach the node
-     * @param machines creates new machines
+     * @param machines creates new state machines
      * @throws HuckException.StartFailed if the directory has other data, or the backup can't be used
      * @throws IOException if the disk failed
      */
@@ -79,7 +79,7 @@ public final class Restore {
                 throw restore.source.refused("the directory " + options.directory()
                         + " already has data: omit --restore to continue with it, or choose an empty directory");
             } else {
-                // The file may have been replaced by a newer backup, or deleted.
+                // The backup file is not read again: it may have been replaced by a newer backup, or deleted.
                 LOG.info("a backup was restored here earlier; this node continues with its own data");
             }
         }
@@ -104,7 +104,7 @@ public final class Restore {
                     throw source.refused("the directory " + options.directory() + " is not empty: choose another");
                 }
                 if (interrupted && log.last().index() > info.position().index() + (first.isPresent() ? 2 : 1)) {
-                    return; // The node has been used since, and lost its identity: its start says what to do.
+                    return; // The node has run since the restore and then lost its node file; the normal start reports what to do.
                 }
                 writeOrigin(id(info));
                 backup.copyTo(snapshots);
@@ -117,7 +117,7 @@ public final class Restore {
         }
     }
 
-    /** Makes the node the only voter. Returns its identity. */
+    /** Writes a configuration that makes the node the only voter, and returns the node's new identity. */
     private NodeRecord write(LogStore log, SnapshotInfo info, String address, Optional<Command> first)
             throws IOException {
         Configuration old = info.configuration();

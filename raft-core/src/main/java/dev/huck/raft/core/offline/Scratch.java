@@ -26,7 +26,7 @@ final class Scratch implements AutoCloseable {
     }
 
     /**
-     * Copies the content of another folder.
+     * Copies the content of another folder into this temporary folder.
      *
      * @return the number of bytes copied
      * @throws IOException if it can't be read, or there is no space; the message says what to do

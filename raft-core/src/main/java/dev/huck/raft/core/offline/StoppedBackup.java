@@ -22,7 +22,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A backup: a snapshot file alone, which has neither a node's identity nor a log. */
+/** Lets the offline tools inspect a backup: a single snapshot file, which has neither a node's identity nor a log. */
 final class StoppedBackup implements NodeDirectory {
     private final Path file;
 

@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The directory of a stopped node. */
+/** Lets the offline tools inspect and change the directory of a stopped node. */
 public final class StoppedNode implements NodeDirectory {
     private final Path directory;
     private final Disk disk;
@@ -37,10 +37,10 @@ public final class StoppedNode implements NodeDirectory {
     }
 
     /**
-     * Opens a directory, or a backup.
+     * Opens a node's directory, or a backup file.
      *
      * @param directory the node's own, or a snapshot file
-     * @return keeps nodes from using the directory until it is closed
+     * @return the opened directory, which no node can use until it is closed
      * @throws HuckException.StartFailed if it is not a node's directory, or in use
      */
     public static NodeDirectory open(Path directory) {
@@ -63,19 +63,22 @@ public final class StoppedNode implements NodeDirectory {
         }
     }
 
-    /** A log without the file {@code node} belongs to a node that has lost that file. */
+    /**
+     * Whether this is a node's directory. A log without the file {@code node} belongs to a node that has lost that
+     * file.
+     */
     private static boolean isNodes(Path directory) throws IOException {
         return Files.exists(directory.resolve("node")) || RealEnvironment.logStoreIn(LogFolder.in(directory)) != null;
     }
 
-    /** A change releases the lock, and the node may have been started since. */
+    /** Takes the read lock again if a change has released it, because the node may have been started since. */
     private void hold() {
         if (lock == null) {
             lock = DirectoryLock.forReading(directory);
         }
     }
 
-    /** Its real path. */
+    /** Returns the directory's real path. */
     Path directory() {
         return directory;
     }
@@ -104,7 +107,7 @@ public final class StoppedNode implements NodeDirectory {
         }
     }
 
-    /** Not damage, but the state is unknown; nothing was changed. */
+    /** Wraps an I/O error that is not damage: the directory's state is unknown, and nothing was changed. */
     private static HuckException unreadable(IOException e) {
         return new HuckException.StartFailed("ERR " + FileTrouble.describe(e), e);
     }
@@ -179,7 +182,7 @@ public final class StoppedNode implements NodeDirectory {
         return ForcedConfiguration.plan(this, found, DroppedCommands.from(this, found, index, ordinal));
     }
 
-    /** A change made to the directory in the same way as by a starting node. */
+    /** An operation that changes the directory, using the same environment as a starting node. */
     interface Work {
         List<String> in(RealEnvironment environment) throws IOException;
     }

@@ -6,11 +6,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Exceptions thrown by application code: logs them, and turns them into errors for the client. */
+/** Logs exceptions thrown by application code, and turns them into error replies for the client. */
 public final class Faults {
     private static final Logger LOG = LoggerFactory.getLogger(Faults.class);
     /**
-     * After this many, stack traces are only logged now and then: a client that finds a fault can repeat it a million
+     * After this many exceptions, only every thousandth is logged: a client that triggers a bug can repeat it a million
      * times.
      */
     private static final long IN_FULL = 100;
@@ -19,7 +19,7 @@ public final class Faults {
 
     private Faults() {}
 
-    /** Returns the error for a command whose routing pass failed. */
+    /** Returns the error reply for a command whose routing pass threw an exception. */
     public static String inRouting(Object what, Throwable thrown) {
         if (isClients(thrown)) {
             return message(thrown);
@@ -28,7 +28,7 @@ public final class Faults {
         return "ERR internal error before the command was taken on (see the log of the node)";
     }
 
-    /** Returns the error for a command that ran but whose reply failed. */
+    /** Returns the error reply for a command that was executed, but threw an exception while writing its reply. */
     public static String inReply(Object what, Throwable thrown) {
         if (isClients(thrown)) {
             return message(thrown);
@@ -37,7 +37,7 @@ public final class Faults {
         return "ERR internal error in the reply (see the log of the node)";
     }
 
-    /** Returns the error for a read. */
+    /** Returns the error reply for a read command that threw an exception. */
     public static String inRead(Object what, Throwable thrown) {
         if (isClients(thrown)) {
             return message(thrown);
@@ -55,12 +55,12 @@ public final class Faults {
         return inWrite(index);
     }
 
-    /** Returns the same, without logging. */
+    /** Returns the error reply for a write that failed at this log index, without logging it. */
     public static String inWrite(long index) {
         return "ERR internal error at index " + index + " (see the log of the node)";
     }
 
-    /** Whether the command is at fault, not the code that ran it. */
+    /** Whether the exception was caused by the client's command, and not by a bug in the code that ran the command. */
     private static boolean isClients(Throwable thrown) {
         return thrown instanceof CommandException || thrown instanceof MissingArgumentException;
     }

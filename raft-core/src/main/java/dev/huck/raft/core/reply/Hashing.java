@@ -19,14 +19,14 @@ public final class Hashing {
 
     private Hashing() {}
 
-    /** Adds a number. */
+    /** Mixes a number into the hash. */
     public static long mix(long hash, long value) {
         long mixed = (hash ^ value) * 0x9e3779b97f4a7c15L;
         mixed = (mixed ^ (mixed >>> 32)) * 0xd6e8feb86659fd93L;
         return mixed ^ (mixed >>> 29);
     }
 
-    /** Adds bytes and their number. */
+    /** Mixes a range of bytes and its length into the hash. */
     public static long mix(long hash, byte[] bytes, int offset, int length) {
         long mixed = mix(hash, length);
         int at = offset;
@@ -40,7 +40,7 @@ public final class Hashing {
         return mixed;
     }
 
-    /** Adds text. */
+    /** Mixes a text into the hash. */
     public static long mix(long hash, CharSequence text) {
         long mixed = mix(hash, text.length());
         for (int i = 0; i < text.length(); i++) {
@@ -50,8 +50,8 @@ public final class Hashing {
     }
 
     /**
-     * Adds a result, as far as it is a value: numbers, text, bytes, enum constants, and lists, arrays, sets and maps of
-     * these. Of any other object, only its presence counts.
+     * Mixes a command's result into the hash, as far as the result is a value: numbers, text, bytes, enum constants,
+     * and lists, arrays, sets and maps of these. Of any other object, only its presence counts.
      */
     static long value(long hash, @Nullable Object value) {
         return value(hash, value, 0);
@@ -98,7 +98,7 @@ public final class Hashing {
             return mixed;
         }
         if (value instanceof Set<?> set) {
-            // The order must not count: in a hash table it depends on how the table grew.
+            // The order of the elements must not affect the hash: in a hash table it depends on how the table grew.
             long sum = 0;
             for (Object element : set) {
                 sum += value(0, element, depth);
@@ -116,8 +116,8 @@ public final class Hashing {
     }
 
     /**
-     * Adds the reply that states a result as it is, just as {@link ReplyGuard} hashes it when a handler of a command
-     * table writes it: numbers, text, bytes, and lists of these; {@code OK} for null.
+     * Mixes in the hash of the reply that directly represents a result, as {@link ReplyGuard} computes it when a
+     * command table's handler writes that reply: numbers, text, bytes, and lists of these; {@code OK} for null.
      */
     static long reply(long hash, @Nullable Object value) {
         if (value == null) {

@@ -6,20 +6,20 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * The leader's replies to forwarded writes that this node would rather answer itself, when it applies them. They are held in case
- * this node falls behind, or gets the entry as a part of a snapshot. One thread only.
+ * Holds the leader's replies to forwarded writes that this node prefers to answer itself when it applies them. A held
+ * reply is used if this node falls behind, or receives the entry as part of a snapshot. For one thread only.
  *
  * @param <W> a write
  */
 public final class HeldReplies<W> {
-    /** How long a client waits for this node, in nanoseconds. */
+    /** How long a client waits for this node to apply the write before it gets the leader's reply, in nanoseconds. */
     private static final long PATIENCE = 1_000_000_000L;
 
-    /** Beyond this, the oldest are passed on early, so that long replies do not pile up. */
+    /** When the held replies exceed this size, the oldest are released early, so that long replies do not pile up. */
     private static final long MOST_BYTES = 8 << 20;
 
-    /** What the leader has replied, and the entry that this reflects. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /** The leader's reply to a write, and the log index that the reply reflects. */
+    @SuppressWarnings("ArrayRecordComponent") // these records are never compared, so array equality does not matter
     public record Held<W>(W write, long index, byte[] reply, long until) {}
 
     private final Deque<Held<W>> held = new ArrayDeque<>();
@@ -35,7 +35,7 @@ public final class HeldReplies<W> {
         bytes += reply.length;
     }
 
-    /** Whether a reply is held for an entry after this one. */
+    /** Whether a reply is held for an entry after the given index. */
     public boolean needsMoreThan(long index) {
         return !held.isEmpty() && held.getLast().index > index;
     }

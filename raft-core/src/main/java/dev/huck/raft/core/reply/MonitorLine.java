@@ -4,16 +4,16 @@ import dev.huck.raft.api.Command;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** How {@code MONITOR} shows a command, as in Redis. */
+/** Formats a command as a line of {@code MONITOR} output, as Redis does. */
 public final class MonitorLine {
     private static final int LONGEST = 1024;
 
     private MonitorLine() {}
 
     /**
-     * Describes a command.
+     * Formats one command with its time, database and client address.
      *
-     * @param database the one that the client has chosen
+     * @param database the database that the client has selected
      * @param remote the client's address
      * @param wallNanos when it arrived
      * @return one line

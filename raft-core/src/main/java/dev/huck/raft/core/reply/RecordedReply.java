@@ -7,13 +7,16 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Keeps a reply that is ready before its turn, and writes it later. If it is too long, drops it and remembers that.
- * Rarely needed, so kept simple.
+ * Records a reply that is ready before earlier replies on its connection, and writes it later. A reply that is too long
+ * is dropped and marked as such. This case is rare, so the class is kept simple.
  */
 public final class RecordedReply implements ReplySink {
     private static final byte[] NOTHING = {};
     private static final long EACH = 64;
-    /** Covered by {@code Operation.OVERHEAD}: a number or a line can be kept even if there is no room. */
+    /**
+     * Bytes that {@code Operation.OVERHEAD} already accounts for, so that a number or a short line can be recorded even
+     * when the memory budget is used up.
+     */
     private static final long PAID = 3 * EACH;
 
     private final List<Consumer<ReplyGuard>> calls = new ArrayList<>();
@@ -30,17 +33,17 @@ public final class RecordedReply implements ReplySink {
         this.room = room;
     }
 
-    /** Returns its approximate memory beyond what its operation already counts. */
+    /** Returns the reply's approximate memory use, beyond the overhead that its operation already counts. */
     public long cost() {
         return Math.max(0, bytes + EACH * calls.size() - PAID);
     }
 
-    /** Whether it was dropped. */
+    /** Whether the reply was dropped because it was too long. */
     public boolean isTooLong() {
         return tooLong;
     }
 
-    /** Writes the kept reply. */
+    /** Writes the recorded reply. */
     public void replay(ReplyGuard to) {
         calls.forEach(call -> call.accept(to));
     }
@@ -85,7 +88,7 @@ public final class RecordedReply implements ReplySink {
 
     @Override
     public void bulk(byte[] from, int offset, int length) {
-        // Do not copy what does not fit.
+        // Do not copy a value that exceeds the memory limit.
         byte[] copy = length - PAID > room ? NOTHING : Arrays.copyOfRange(from, offset, offset + length);
         keep(length, to -> to.bulk(copy));
     }
@@ -166,7 +169,7 @@ public final class RecordedReply implements ReplySink {
             drop();
             tooLong = false;
         } else if (mark < calls.size()) {
-            calls.subList(mark, calls.size()).clear(); // its memory still counts
+            calls.subList(mark, calls.size()).clear(); // the memory of the discarded calls still counts
         }
     }
 }

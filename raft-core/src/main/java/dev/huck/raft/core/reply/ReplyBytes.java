@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Encodes replies as bytes, to send them from the leader to the node that the client is connected to, and to keep them
  * in the table of client sessions. Each reply is a sequence of encoded calls of {@link Reply}, because only the
- * client's node knows its version of RESP. A call that refuses its arguments has written nothing.
+ * client's node knows the client's version of RESP. A call that rejects its arguments writes nothing.
  */
 public final class ReplyBytes implements ReplySink {
     private static final int SIMPLE = 1;
@@ -36,7 +36,10 @@ public final class ReplyBytes implements ReplySink {
     private static final int ENTRY = 17;
     private static final int FAILURE = 18;
 
-    /** What a call is counted as beside its bytes, as the node that replays it keeps an object for each. */
+    /**
+     * The overhead counted for each call in addition to its bytes, because the node that replays the call keeps an
+     * object for it.
+     */
     private static final int EACH_CALL = 64;
 
     private static final byte[] NOTHING = {};
@@ -50,43 +53,47 @@ public final class ReplyBytes implements ReplySink {
 
     private int length;
     private long calls;
-    /** Elements missing until it is complete. */
+    /** The number of elements that are still missing from the current reply. */
     private long owed = 1;
 
-    /** The error that will take its place; null while it fits. */
+    /** The error that will replace the current reply; null while the reply is within the limit. */
     private @Nullable String instead;
 
     private boolean isLastReplaced;
     private long most = Integer.MAX_VALUE;
     private long always = Integer.MAX_VALUE;
 
-    /** For replies that are stored, or read by older nodes: a machine's errors are written like the node's own. */
+    /**
+     * Creates an encoder for replies that are stored or read by older nodes: errors of the state machine are encoded
+     * like errors of the node.
+     */
     public ReplyBytes() {
         this(false);
     }
 
     /**
-     * Creates the object.
+     * Creates an encoder that can mark the state machine's errors.
      *
-     * @param marksFailures whether {@link #replay} tells a machine's errors from the node's. Protocol 3 knows that mark
+     * @param marksFailures whether {@link #replay} can tell the state machine's errors from the node's errors. That
+     *     mark needs protocol 3
      */
     public ReplyBytes(boolean marksFailures) {
         this.marksFailures = marksFailures;
     }
 
     /**
-     * Lets an error take the place of a reply that is beyond a limit, or does not fit into the heap. Its writer notices
-     * nothing, so what a command does never depends on the limit.
+     * Sets the limit beyond which a reply is replaced by an error, as is a reply that does not fit into the heap. The
+     * code that writes the reply does not notice, so a command's effect never depends on the limit.
      *
-     * @param mostBytes for all replies until they are taken
+     * @param mostBytes the limit for all replies together until they are taken
      * @param alwaysBytes a reply of at most this length is never replaced
      */
     public void limit(long mostBytes, long alwaysBytes) {
-        most = Math.min(mostBytes, Integer.MAX_VALUE - (1 << 24)); // Leaves room to count the short ones that follow.
+        most = Math.min(mostBytes, Integer.MAX_VALUE - (1 << 24)); // The margin keeps the byte count from overflowing when short replies follow.
         always = alwaysBytes;
     }
 
-    /** Whether an error took the place of the last complete reply. */
+    /** Whether the last complete reply was replaced by an error. */
     public boolean isLastReplaced() {
         return isLastReplaced;
     }
@@ -99,7 +106,7 @@ public final class ReplyBytes implements ReplySink {
     }
 
     /**
-     * Repeats the calls.
+     * Decodes a reply and repeats its calls on the given {@link Reply}.
      *
      * @throws RuntimeException if the bytes were not written by this class
      */
@@ -142,7 +149,7 @@ public final class ReplyBytes implements ReplySink {
         }
     }
 
-    /** Whether a reply is an error of the node that begins with a code. */
+    /** Whether an encoded reply is an error of the node that begins with the given error code. */
     public static boolean isError(byte[] reply, String code) {
         ByteBuffer in = ByteBuffer.wrap(reply);
         return in.get() == ERROR && text(in).startsWith(code + " ");
@@ -158,7 +165,7 @@ public final class ReplyBytes implements ReplySink {
      * Adds a call to the reply.
      *
      * @param size bytes of its arguments
-     * @param owes how many elements it announces
+     * @param owes how many nested elements the call announces
      */
     private void call(int type, long size, int owes, Consumer<ByteBuffer> arguments) {
         long needed = length + 1 + size;
@@ -213,7 +220,7 @@ public final class ReplyBytes implements ReplySink {
         rewind(completeBytes);
     }
 
-    /** Encodes an error of the node. */
+    /** Encodes an error reply that comes from the node, not from the state machine. */
     public static byte[] encoded(String error) {
         ReplyBytes reply = new ReplyBytes();
         reply.error(error);
@@ -281,7 +288,7 @@ public final class ReplyBytes implements ReplySink {
         call(PAIRS, 4, Math.multiplyExact(2, size), to -> to.putInt(size));
     }
 
-    /** It owes one element, as it is none itself. */
+    /** A pair marker is not an element itself, so it announces one element to leave the count unchanged. */
     @Override
     public void pair() {
         call(PAIR, 0, 1, to -> {});

@@ -9,16 +9,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Shields application code and a connection's replies from each other. The client gets exactly one reply, whatever the
- * code does. And the code never sees an exception of the connection, which could make one node's state differ from the
- * others'. The reply may have no receiver.
+ * Isolates application code and a connection's replies from each other. The client gets exactly one reply, whatever the
+ * application code does. The application code never sees an exception of the connection, which could make one node's
+ * state differ from the others'. A reply may have no receiver.
  *
  * <p>Usage: {@link #begin}, calls of {@link Reply}, {@link #end}. Used by the thread that may write the replies.
  */
 public final class ReplyGuard implements Reply {
     private static final Logger LOG = LoggerFactory.getLogger(ReplyGuard.class);
 
-    // How each call is hashed. Never change these: nodes of all builds compare the result.
+    // The numbers with which each kind of call is hashed. Never change them: nodes of all builds compare the hashes.
     static final int SIMPLE = 1;
     static final int ERROR = 2;
     static final int INTEGER = 3;
@@ -30,7 +30,7 @@ public final class ReplyGuard implements Reply {
     private static final int PAIRS = 14;
     private static final int ENTRIES = 16;
 
-    /** Takes the place of a reply for which the heap has no room. */
+    /** The error that replaces a reply that does not fit into the heap. */
     public static final String TOO_LONG =
             "NOREPLY done, but the reply does not fit into the heap: ask for less at once, or start all nodes with a larger heap (-Xmx)";
 
@@ -44,32 +44,35 @@ public final class ReplyGuard implements Reply {
     private final boolean isOfConnection;
     private @Nullable ReplySink sink;
     private int mark;
-    /** Elements missing until the reply is complete. */
+    /** The number of elements that are still missing from the current reply. */
     private long owed;
 
     /** Hash of the command's reply, computed even without a receiver; replaced once the result is known. */
     private long hash;
 
     private boolean settled;
-    /** What the hash would be if the machine were written in the other form: command table or free form. */
+    /**
+     * The hash that the result would have if the state machine were written in the other style: command table or free
+     * form.
+     */
     private long other;
-    /** The form makes no difference, or the other form's hash is known. */
+    /** Whether the style of the state machine makes no difference to the hash, or the other style's hash is known. */
     private boolean otherSettled;
 
     private @Nullable Object result;
-    /** Hash of the reply to a settled result, if one was written. */
+    /** Hash of the reply that was written after the result was set, if any. */
     private long replied;
 
     private @Nullable String wrong;
     private @Nullable RuntimeException lost;
-    /** Whether the heap had no room for the reply. */
+    /** Whether the reply did not fit into the heap. */
     private boolean isTooLong;
 
     private boolean mustBeWhole;
     private boolean wasDelivered;
 
     /**
-     * Creates a guard.
+     * Creates a guard for the replies of replicated commands.
      *
      * @param closeConnection called if the sink itself fails, as later replies would be out of step
      */
@@ -82,7 +85,10 @@ public final class ReplyGuard implements Reply {
         this.isOfConnection = isOfConnection;
     }
 
-    /** The same for replies that are no part of the replicated state: the command goes on if one does not fit into the heap. */
+    /**
+     * Creates a guard for replies that are not part of the replicated state: the command continues if its reply does
+     * not fit into the heap.
+     */
     public static ReplyGuard ofConnection(Runnable closeConnection) {
         return new ReplyGuard(closeConnection, true);
     }
@@ -90,7 +96,7 @@ public final class ReplyGuard implements Reply {
     /**
      * Begins a reply.
      *
-     * @param to receives it; null for no receiver
+     * @param to the receiver of the reply; null for no receiver
      */
     public void begin(@Nullable ReplySink to) {
         sink = to;
@@ -118,46 +124,51 @@ public final class ReplyGuard implements Reply {
         return sink != null;
     }
 
-    /** Sets whether the next reply is replaced by an error if its receiver has to leave out a part. */
+    /** Sets whether the next reply is replaced by an error if its receiver has to leave out a part of it. */
     public void mustBeWhole(boolean must) {
         mustBeWhole = must;
     }
 
-    /** Whether the reply that has ended last, and had to be whole, was given to a receiver. */
+    /** Whether the last reply was passed to a receiver, and completely if that was required. */
     public boolean wasDelivered() {
         return wasDelivered;
     }
 
-    /** Sets the command's result, whatever the reply says. */
+    /** Sets the command's result, which is hashed instead of the reply. */
     public void settle(@Nullable Object value) {
         hash = Hashing.value(0, value);
         settled = true;
         result = value;
     }
 
-    /** Sets the result of a command whose reply was made by another guard. */
+    /** Sets the result of a command whose reply was written through another guard. */
     public void settle(ReplyGuard apart) {
         settle((Object) apart.resultHash());
         result = new Apart(Hashing.value(0, apart.otherHash()));
     }
 
-    /** The other form's hash of such a result, which the reply that is written afterwards must not change. */
+    /**
+     * The alternate hash of a result that another guard computed, which the reply written afterwards must not change.
+     */
     private record Apart(long other) {}
 
-    /** What is written from now on comes from the engine, so it is the same in both forms. */
+    /**
+     * Marks that the rest of the reply comes from the engine, so that it has the same hash in both styles of state
+     * machine.
+     */
     public void countAlike() {
         otherSettled = true;
     }
 
-    /** Returns the hash of the command's result: the same on every node if the machine is deterministic. */
+    /** Returns the hash of the command's result: the same on every node if the state machine is deterministic. */
     public long resultHash() {
         return hash;
     }
 
     /**
-     * Returns what {@link #resultHash} would be if the machine were written in the other form. With a command table,
-     * the result is what its handler wrote; in the free form, what {@code mutate} returned. Known only if the reply
-     * states the result as it is.
+     * Returns what {@link #resultHash} would be if the state machine were written in the other style. With a command
+     * table, the result is the reply that the handler wrote; in the free form, it is the value that {@code mutate}
+     * returned. The hash is only correct if the reply directly represents the result.
      */
     public long otherHash() {
         if (result instanceof Apart apart) {
@@ -169,17 +180,17 @@ public final class ReplyGuard implements Reply {
         return otherSettled ? other : replied != 0 ? replied : Hashing.reply(0, result);
     }
 
-    /** Discards what was written of this reply, and replaces it by an error. */
+    /** Discards the part of the reply that was already written, and writes an error instead. */
     public void replace(String error) {
         takeBack();
         error(error);
     }
 
     /**
-     * The same, but another text counts as the result.
+     * Replaces the reply by an error, but hashes a different error text as the command's result.
      *
-     * @param error the new text
-     * @param released the text of older builds, with whose results this node's are compared
+     * @param error the text that the client gets
+     * @param released the text that older builds use, whose result hashes are compared with this node's
      */
     public void replace(String error, String released) {
         takeBack();
@@ -191,7 +202,7 @@ public final class ReplyGuard implements Reply {
         settled = before;
     }
 
-    /** Discards what was written of this reply. */
+    /** Discards the part of the reply that was already written. */
     public void takeBack() {
         owed = 1;
         replied = 0;
@@ -230,7 +241,7 @@ public final class ReplyGuard implements Reply {
         if (isTooLong) {
             isTooLong = false;
             owed = 1;
-            write(0, to -> to.error(TOO_LONG)); // Not a result: other nodes have no reply to write.
+            write(0, to -> to.error(TOO_LONG)); // This error is not hashed as a result, because other nodes have no reply to write.
         } else if (sink != null && lost == null && (wrong != null || owed != 0)) {
             LOG.error("{} replied {}", what, wrong == null ? "an incomplete reply" : wrong);
             replace("ERR internal error in the reply (see the log of the node)");
@@ -238,7 +249,7 @@ public final class ReplyGuard implements Reply {
         abandon();
     }
 
-    /** Ends without a reply. */
+    /** Ends the command without writing a reply, and closes the connection if its reply sink has failed. */
     public void abandon() {
         if (lost != null) {
             LOG.warn("can't write a reply; closing its connection", lost);
@@ -249,17 +260,20 @@ public final class ReplyGuard implements Reply {
         mustBeWhole = false;
     }
 
-    /** Refuses a command on behalf of the node. */
+    /** Writes an error reply with which the node rejects a command. */
     public void refuse(ReplySink to, String message) {
         run(to, reply -> refuse(message), "a command");
     }
 
-    /** Writes an error of the node, where {@link #error} writes one of the machine. */
+    /**
+     * Writes an error that comes from the node, whereas {@link #error} writes an error that comes from the state
+     * machine.
+     */
     public void refuse(String message) {
         error(message, to -> to.error(message));
     }
 
-    /** Writes a reply by a function. An exception becomes an error reply. */
+    /** Calls a function to write a reply. An exception in the function becomes an error reply. */
     public void run(ReplySink to, Consumer<? super Reply> respond, Object what) {
         begin(to);
         try {
@@ -270,7 +284,10 @@ public final class ReplyGuard implements Reply {
         end(what);
     }
 
-    /** As {@link #simple} would, for the reply to most writes: without hashing and encoding the text each time. */
+    /**
+     * Writes {@code OK}, the reply to most writes, like {@link #simple} but without hashing and encoding the text each
+     * time.
+     */
     @Override
     public void ok() {
         if (settled || hash != 0 || other != 0) {
@@ -294,7 +311,7 @@ public final class ReplyGuard implements Reply {
         error(message, to -> to.failure(message));
     }
 
-    /** An error is the same result whether thrown or written. */
+    /** An error has the same result hash whether it was thrown or written. */
     private void error(String message, Consumer<ReplySink> call) {
         note(ERROR, message);
         other = hash;
@@ -308,7 +325,7 @@ public final class ReplyGuard implements Reply {
         write(0, to -> to.integer(value));
     }
 
-    /** A number that each node has its own of, so it does not count as the command's result. */
+    /** Writes a number that differs from node to node, and is therefore not hashed as part of the command's result. */
     public void ofThisNode(long value) {
         write(0, to -> to.integer(value));
     }
@@ -374,7 +391,7 @@ public final class ReplyGuard implements Reply {
         write(2L * size, to -> to.pairs(size));
     }
 
-    /** Says nothing that is not known, and takes the place of no element. */
+    /** A pair marker adds no information, so it is not hashed, and it does not count as an element. */
     @Override
     public void pair() {
         write(1, Reply::pair);
@@ -434,7 +451,10 @@ public final class ReplyGuard implements Reply {
         }
     }
 
-    /** The closures do not outlive the call, so the compiler removes them once this is inlined. */
+    /**
+     * The lambdas passed here do not outlive the call, so the JIT compiler removes their allocation once this method is
+     * inlined.
+     */
     private void write(long elements, Consumer<ReplySink> call) {
         ReplySink to = sink;
         if (to == null || lost != null || isTooLong) {

@@ -15,7 +15,7 @@ import java.util.List;
 public final class ResultReply implements ReplySink {
     private static final int EACH = 32;
 
-    /** Results, and {@link Header}s followed by their elements. */
+    /** The results written so far, and {@link Header}s followed by their elements. */
     private final List<Object> written = new ArrayList<>();
 
     /** For each item, the total bytes up to and including it. */
@@ -125,7 +125,10 @@ public final class ResultReply implements ReplySink {
         bulk(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Marks need only approximate sizes. The sum saturates, so marks could only coincide beyond two gigabytes. */
+    /**
+     * Rewind marks need only approximate sizes. The sum saturates, so two marks could only coincide beyond two
+     * gigabytes.
+     */
     private void add(Object item, int length) {
         bytes.add((int) Math.min(Integer.MAX_VALUE, (long) mark() + EACH + length));
         written.add(item);

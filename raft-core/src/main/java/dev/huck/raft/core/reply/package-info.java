@@ -1,2 +1,2 @@
-/** Destinations of replies: a client, memory until it is their turn, another node, or a digest. */
+/** Destinations of replies: a client, a buffer until earlier replies are sent, another node, or a digest. */
 package dev.huck.raft.core.reply;

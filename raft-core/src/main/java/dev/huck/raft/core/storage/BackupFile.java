@@ -20,7 +20,7 @@ public final class BackupFile {
     }
 
     /**
-     * Verifies the whole file.
+     * Verifies the checksums of the whole backup file.
      *
      * @param file the file; stays open
      * @param name its name, for error messages
@@ -37,7 +37,7 @@ public final class BackupFile {
                 try {
                     return check(file, name, length - extra);
                 } catch (CorruptSnapshotException e) {
-                    // The damage is not, or not only, at the end.
+                    // Ignoring the trailing line break does not help: the file is damaged elsewhere.
                 }
             }
             throw damage;
@@ -45,7 +45,7 @@ public final class BackupFile {
     }
 
     /**
-     * Reads only the header.
+     * Describes a backup file by reading only its header.
      *
      * @param file the file; stays open
      * @param name its name, for error messages
@@ -67,15 +67,17 @@ public final class BackupFile {
         return position >= 0 && file.read(position, last, 0, 1) == 1 && (last[0] == '\n' || last[0] == '\r');
     }
 
-    /** @return what it contains */
+    /**
+     * @return the description of the snapshot in the backup
+     */
     public SnapshotInfo info() {
         return info;
     }
 
     /**
-     * Reads the state.
+     * Restores the backup's state into the given target.
      *
-     * @param fresh an empty state
+     * @param fresh the empty state to restore into
      * @throws CorruptSnapshotException if the file is damaged
      * @throws IOException if the state rejected the data, or reading failed
      */
@@ -84,7 +86,7 @@ public final class BackupFile {
     }
 
     /**
-     * Copies it into a node's directory, durably.
+     * Copies the backup durably into a node's directory, as a snapshot.
      *
      * @param to the node's snapshots
      * @return the copy

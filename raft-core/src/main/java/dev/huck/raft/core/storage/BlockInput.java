@@ -8,7 +8,10 @@ import java.util.Objects;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Reads what {@link BlockOutput} wrote. Returns no byte before its block's checksum has been verified. */
+/**
+ * Reads the checksummed blocks that {@link BlockOutput} wrote. Returns no byte before its block's checksum has been
+ * verified.
+ */
 final class BlockInput extends InputStream {
     private final Disk.File file;
     private final String name;
@@ -23,7 +26,7 @@ final class BlockInput extends InputStream {
     private @Nullable CorruptSnapshotException damage;
 
     /**
-     * Reads the header.
+     * Opens a stream over the whole snapshot file, and reads its header.
      *
      * @param file the file
      * @param name its name, for error messages
@@ -33,7 +36,7 @@ final class BlockInput extends InputStream {
     }
 
     /**
-     * Reads the header.
+     * Opens a stream over a snapshot of the given length, and reads its header.
      *
      * @param file the file
      * @param name its name, for error messages
@@ -73,14 +76,14 @@ final class BlockInput extends InputStream {
         return part;
     }
 
-    /** Reads to the end, to verify the whole file including what was not asked for. */
+    /** Reads to the end of the file, to verify the checksums of the blocks that the caller did not read. */
     void verifyRest() throws IOException {
         while (hasByte()) {
             next = end;
         }
     }
 
-    /** Rethrows the damage that was found, in case a reader swallowed it. */
+    /** Rethrows the exception for damage that was found earlier, in case the reading code swallowed it. */
     void throwDamage() throws CorruptSnapshotException {
         if (damage != null) {
             throw damage;

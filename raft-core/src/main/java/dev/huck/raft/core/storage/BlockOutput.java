@@ -9,14 +9,14 @@ import java.util.zip.CRC32C;
 /**
  * Writes the body of a snapshot file, in blocks: length (4 bytes), data, checksum (4). An empty block ends the file.
  *
- * <p>Each checksum covers the file from its beginning, header included. So a block is only valid after the blocks it
- * was written after, which also detects a transfer that continued with another leader's file for the same position.
+ * <p>Each checksum covers the file from its beginning, header included. So a block is only valid after the same
+ * preceding blocks, which also detects a transfer that continued with another leader's file for the same log position.
  */
 final class BlockOutput extends OutputStream {
     static final int BLOCK = 64 << 10;
     static final int LENGTH = 4;
     static final int CHECKSUM = 4;
-    /** Pause after this many blocks, a megabyte. */
+    /** The writer is throttled after this many blocks, which is a megabyte. */
     private static final int BETWEEN_RESTS = 16;
 
     private final Disk.File file;
@@ -26,7 +26,7 @@ final class BlockOutput extends OutputStream {
     private int blocks;
 
     /**
-     * Writes the header.
+     * Opens the stream and writes the snapshot's header.
      *
      * @param file empty
      * @param header precedes the blocks
@@ -65,7 +65,7 @@ final class BlockOutput extends OutputStream {
     }
 
     /**
-     * Writes the remaining data and the end.
+     * Writes the remaining data and the empty block that ends the file.
      *
      * @return the file's length
      */

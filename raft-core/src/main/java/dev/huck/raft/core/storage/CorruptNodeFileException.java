@@ -6,11 +6,6 @@ import java.io.IOException;
 public final class CorruptNodeFileException extends IOException {
     private static final long serialVersionUID = 1;
 
-    /**
-     * Creates the exception.
-     *
-     * @param message one of {@link NodeFile}'s: what is wrong, and what to do
-     */
     public CorruptNodeFileException(String message) {
         super(message);
     }

@@ -2,7 +2,7 @@ package dev.huck.raft.core.storage;
 
 import java.io.IOException;
 
-/** It is no longer known where a damaged log ended. */
+/** The header of the salvaged tail's file is damaged, so it is no longer known where the damaged log ended. */
 public final class CorruptRemnantException extends IOException {
     private static final long serialVersionUID = 1;
 

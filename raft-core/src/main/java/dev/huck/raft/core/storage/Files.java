@@ -7,7 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reading from a {@link Disk.File}. */
+/** Helpers that read an exact number of bytes from a {@link Disk.File}. */
 final class Files {
     private static final Logger LOG = LoggerFactory.getLogger(Files.class);
     private static final int ATTEMPTS = 4;
@@ -16,8 +16,8 @@ final class Files {
     private Files() {}
 
     /**
-     * Fills part of an array. A sector that is still unreadable after retries counts as damage. If the whole disk
-     * fails, the damaged file can't be set aside either, so nothing is changed.
+     * Fills part of an array from a file, retrying after read errors. A sector that is still unreadable counts as
+     * damage. If the whole disk fails, the damaged file can't be set aside either, so nothing is changed.
      *
      * @return false if the file ends too early, or can't be read there
      */
@@ -38,7 +38,7 @@ final class Files {
     }
 
     /**
-     * Fills part of an array.
+     * Fills part of an array from a file, without retrying.
      *
      * @return false if the file ends too early
      */

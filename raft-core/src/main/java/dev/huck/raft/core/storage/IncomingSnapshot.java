@@ -19,7 +19,7 @@ final class IncomingSnapshot {
     }
 
     /**
-     * Starts receiving.
+     * Starts receiving a snapshot into a temporary file.
      *
      * @param position what it covers, according to the leader
      * @param total its length, according to the leader
@@ -51,7 +51,7 @@ final class IncomingSnapshot {
         return next == total;
     }
 
-    /** Writes the chunk at {@link #next}; returns false if it is longer than what is missing. */
+    /** Writes the chunk at {@link #next}; returns false if the chunk is longer than the rest of the snapshot. */
     boolean append(byte[] bytes) throws IOException {
         if (bytes.length > total - next) {
             return false;

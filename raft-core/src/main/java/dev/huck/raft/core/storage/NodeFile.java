@@ -31,11 +31,11 @@ public final class NodeFile implements AutoCloseable {
 
     private static final String ADVICE_ALONE = "; it knows no other node, so no other can have voted: " + FORCE;
 
-    /** The error if neither copy can be read. */
+    /** The error message for a node file of which neither copy can be read. */
     public static final String LOST =
             "both copies of the file " + NAME + ", which holds this node's identity and vote, are damaged" + ADVICE;
 
-    /** The error if a node's log or snapshots exist, but not the file. */
+    /** The error message for a missing node file in a directory that has a log or snapshots. */
     public static final String MISSING = "the file " + NAME
             + ", which holds this node's identity and vote, is missing, but"
             + " the node's data is still there. Nothing was changed. If the file was moved, put it back" + ADVICE;
@@ -83,10 +83,10 @@ public final class NodeFile implements AutoCloseable {
     }
 
     /**
-     * Renames a file of which no copy can be read, before the node gets a new identity.
+     * Renames a node file of which neither copy can be read, before the node gets a new identity.
      *
      * @param disk the node's directory
-     * @throws IOException if it failed
+     * @throws IOException if the operation failed
      */
     public static void setAside(Disk disk) throws IOException {
         if (disk.list("").contains(NAME)) {
@@ -100,14 +100,14 @@ public final class NodeFile implements AutoCloseable {
         NodeSlot second = readSlot(file, 1);
         NodeSlot newest = newest(first, second);
         if (newest == null) {
-            // Read errors are no reason to give up the directory: the disk may recover.
+            // Read again and throw read errors: they are no reason to give up the directory, as the disk may recover.
             newest = newest(decodeSlot(file, 0), decodeSlot(file, 1));
         }
         if (newest == null) {
             throw new CorruptNodeFileException(LOST);
         }
-        // If the process was killed, what was read may never have reached the disk. It must, before the other copy is
-        // touched, which may be the only intact one on disk.
+        // If the process was killed, the record just read may never have reached the disk. Sync it before touching the
+        // other copy, which may be the only intact one on disk.
         file.force();
         if (newest.equals(first) && newest.equals(second)) {
             return newest;
@@ -124,11 +124,11 @@ public final class NodeFile implements AutoCloseable {
     }
 
     /**
-     * Returns the error if the disk has lost the newest term and vote: a node that continued could vote twice in a
-     * term.
+     * Returns an error message if the disk has lost the newest term and vote: a node that continued could vote twice in
+     * a term.
      *
      * @param record of the node file
-     * @param logTerm of the log's last entry, which is always written later
+     * @param logTerm the term of the log's last entry, which is always written after the node file has that term
      * @return null if nothing was lost
      */
     public static @Nullable String outdated(NodeRecord record, long logTerm) {
@@ -141,7 +141,7 @@ public final class NodeFile implements AutoCloseable {
     }
 
     /**
-     * The file's content, for read-only use.
+     * The two copies of the record in the node file, for read-only use.
      *
      * @param first the first copy; null if it is damaged
      * @param second the second copy; null if it is damaged
@@ -150,7 +150,7 @@ public final class NodeFile implements AutoCloseable {
     public record Copies(@Nullable NodeRecord first, @Nullable NodeRecord second, @Nullable NodeRecord newest) {}
 
     /**
-     * Reads both copies and changes neither.
+     * Reads both copies of the node record and changes neither.
      *
      * @param disk the node's directory
      * @return null if the file is missing or empty, as before a node's first run
@@ -207,7 +207,7 @@ public final class NodeFile implements AutoCloseable {
      * Replaces the record; both copies are durable on return.
      *
      * @param changed the new record
-     * @throws IOException if it may not be durable; final
+     * @throws IOException if the record may not be durable; all later writes are then refused
      */
     public void write(NodeRecord changed) throws IOException {
         if (failed) {
@@ -229,7 +229,10 @@ public final class NodeFile implements AutoCloseable {
         failed = false;
     }
 
-    /** Written under a temporary name first, so that a crash leaves either no file or a complete one. */
+    /**
+     * Creates the file under a temporary name and then renames it, so that a crash leaves either no file or a complete
+     * one.
+     */
     private Disk.File create(byte[] slot) throws IOException {
         try (Disk.File temporary = disk.open(TEMPORARY)) {
             temporary.truncate(0);
@@ -243,9 +246,9 @@ public final class NodeFile implements AutoCloseable {
     }
 
     /**
-     * Closes the file; no more writes.
+     * Closes the file; later writes are refused.
      *
-     * @throws IOException if it failed
+     * @throws IOException if the operation failed
      */
     @Override
     public void close() throws IOException {

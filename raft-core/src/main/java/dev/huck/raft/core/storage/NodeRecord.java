@@ -8,23 +8,23 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * What a node must not forget about itself.
+ * A node's persistent identity and state, as stored in the node file.
  *
  * @param clusterId the cluster it belongs to; 0 for none yet
- * @param nodeId its name, for people
+ * @param nodeId the node's human-readable name
  * @param storeId random id of the directory, which identifies the member; never 0
  * @param address its last advertised host:port
  * @param hardState term and vote
  * @param incarnation the current incarnation of this directory
  * @param heard whether another member has recorded this incarnation: only then does the next start begin a new one
- * @param founded whether the log has ever held an entry, so that an empty one means loss
+ * @param founded whether the log has ever held an entry, so that an empty log means data loss
  * @param clean whether the last run ended with a synced shutdown; false while running
- * @param loss why it may have forgotten acknowledged entries, until it has caught up
- * @param trusted after a failed write or sync of the log, the last entry known to be on disk, whatever the operating
- *     system returns after it; {@link #NOTHING} if unknown, {@link #ALL} if none has failed
- * @param bootId the operating system's boot in which no acknowledged entry was lost; empty if unknown
+ * @param loss why the node may have lost acknowledged entries, until it has caught up
+ * @param trusted after a failed write or sync of the log, the last entry known to be on disk, even if the operating
+ *     system returns later entries; {@link #NOTHING} if unknown, {@link #ALL} if no write has failed
+ * @param bootId the id of the operating system boot during which no acknowledged entry was lost; empty if unknown
  * @param lastDurability the durability of its last run
- * @param seen the newest incarnation that it has heard of each other store
+ * @param seen the newest known incarnation of each other node, by store id
  */
 public record NodeRecord(
         long clusterId,
@@ -42,19 +42,25 @@ public record NodeRecord(
         Durability lastDurability,
         Map<Long, Incarnation> seen) {
 
-    /** No write or sync of the log has failed. */
+    /** The value of {@code trusted} when no write or sync of the log has failed. */
     public static final long ALL = Long.MAX_VALUE;
 
-    /** A sync failed and it is unknown what it covered: nothing in the log is known to be on disk. */
+    /**
+     * The value of {@code trusted} when a sync failed and it is unknown which entries it covered: no entry is known to
+     * be on disk.
+     */
     public static final long NOTHING = -1;
 
-    /** The longest text in UTF-8 bytes; three of them fit into a slot of {@link NodeFile}. */
+    /** The maximum length of a text field in UTF-8 bytes; three such fields fit into a slot of {@link NodeFile}. */
     public static final int MAX_TEXT = 1024;
 
-    /** The most other stores that are recorded; they fit into a slot of {@link NodeFile} beside the texts. */
+    /**
+     * The maximum number of other nodes whose incarnations are recorded; they fit into a slot of {@link NodeFile}
+     * beside the text fields.
+     */
     public static final int MAX_SEEN = 32;
 
-    /** Checks the identity and the sizes. */
+    /** Checks that the store id is set and that the fields fit into a slot of the node file. */
     public NodeRecord {
         if (storeId == 0) {
             throw new IllegalArgumentException("a store id is never 0");
@@ -77,7 +83,7 @@ public record NodeRecord(
     }
 
     /**
-     * Changes term and vote.
+     * Returns a copy with another term and vote.
      *
      * @param value the hard state
      * @return the record
@@ -87,7 +93,7 @@ public record NodeRecord(
     }
 
     /**
-     * Changes the cluster.
+     * Returns a copy with another cluster id.
      *
      * @param value the cluster's id
      * @return the record
@@ -97,7 +103,7 @@ public record NodeRecord(
     }
 
     /**
-     * Changes the address.
+     * Returns a copy with another advertised address.
      *
      * @param value host:port
      * @return the record
@@ -107,7 +113,7 @@ public record NodeRecord(
     }
 
     /**
-     * Begins an incarnation, which no other member has recorded yet.
+     * Returns a copy with a new incarnation, which no other member has recorded yet.
      *
      * @param value the incarnation
      * @return the record
@@ -120,7 +126,7 @@ public record NodeRecord(
     }
 
     /**
-     * Notes that another member has recorded the incarnation.
+     * Returns a copy that notes that another member has recorded the current incarnation.
      *
      * @return the record
      */
@@ -129,7 +135,7 @@ public record NodeRecord(
     }
 
     /**
-     * Sets whether the log has held an entry.
+     * Returns a copy that says whether the log has ever held an entry.
      *
      * @param value the new value
      * @return the record
@@ -139,7 +145,7 @@ public record NodeRecord(
     }
 
     /**
-     * Sets whether the shutdown was clean.
+     * Returns a copy that says whether the last shutdown was clean.
      *
      * @param value the new value
      * @return the record
@@ -149,7 +155,7 @@ public record NodeRecord(
     }
 
     /**
-     * Sets why the node is recovering, if it is.
+     * Returns a copy with the reason why the node is recovering, if it is.
      *
      * @param value the cause
      * @return the record
@@ -159,7 +165,7 @@ public record NodeRecord(
     }
 
     /**
-     * Sets how much of the log is known to be on disk.
+     * Returns a copy that says how much of the log is known to be on disk.
      *
      * @param value index of the last such entry, or {@link #ALL}
      * @return the record
@@ -169,7 +175,7 @@ public record NodeRecord(
     }
 
     /**
-     * Changes the boot of the operating system.
+     * Returns a copy with another boot id of the operating system.
      *
      * @param value its boot id
      * @return the record
@@ -179,7 +185,7 @@ public record NodeRecord(
     }
 
     /**
-     * Changes the durability.
+     * Returns a copy with another durability level of the last run.
      *
      * @param value the level
      * @return the record
@@ -189,7 +195,7 @@ public record NodeRecord(
     }
 
     /**
-     * Changes the incarnations of other stores.
+     * Returns a copy with other known incarnations of the other nodes.
      *
      * @param value at most {@link #MAX_SEEN}
      * @return the record
@@ -198,14 +204,14 @@ public record NodeRecord(
         return with(draft -> draft.seen = value);
     }
 
-    /** All changes go through here, so that none loses another field. */
+    /** All modified copies are made through this method, so that none of them loses a field. */
     private NodeRecord with(Consumer<Draft> change) {
         Draft draft = new Draft(this);
         change.accept(draft);
         return draft.record();
     }
 
-    /** A record that is being changed. */
+    /** A mutable copy of the record's fields, from which a modified record is built. */
     private static final class Draft {
         private long clusterId;
         private final String nodeId;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param record the record
  */
 record NodeSlot(long sequence, NodeRecord record) {
-    /** Size and alignment on disk: what most devices write atomically. */
+    /** A slot's size and alignment on disk, which is the unit that most devices write atomically. */
     static final int SIZE = 4096;
 
     private static final Codes<Loss> LOSS = new Codes<>(List.of(Loss.NONE, Loss.POWER, Loss.CORRUPTION));
@@ -55,7 +55,7 @@ record NodeSlot(long sequence, NodeRecord record) {
     }
 
     /**
-     * Reads a slot.
+     * Decodes one slot of the node file.
      *
      * @param slot {@link #SIZE} bytes
      * @return null if it is damaged

@@ -8,11 +8,12 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code pledge}: what a node without a cluster has committed itself to while it forms one with others. It is gone once
- * the node belongs to a cluster. Format (4 bytes), the node's store id (8), the awaited node's id (8) and name (length 4,
- * UTF-8), the new cluster's id (8), its first entry (length 4, payload), CRC32C of all this (4). Numbers are big-endian.
+ * The file {@code pledge}: the decision that a node without a cluster has made while it bootstraps a cluster with other
+ * nodes. The file is deleted once the node belongs to a cluster. Layout: format (4 bytes), the node's store id (8), the
+ * awaited node's id (8) and name (length 4, UTF-8), the new cluster's id (8), its first entry (length 4, payload),
+ * CRC32C of all this (4). Numbers are big-endian.
  *
- * <p><b>Durability.</b> Whole and synced, its name too, when {@link #write} returns.
+ * <p><b>Durability.</b> The file and its name are complete and synced when {@link #write} returns.
  *
  * <p><b>Threading.</b> One thread at a time.
  */
@@ -27,46 +28,49 @@ public final class PledgeFile {
     private final long store;
 
     /**
-     * What the node has committed itself to: to wait for another's cluster, or to found this one.
+     * A node's bootstrap decision: either to wait for the cluster that another node creates, or to create a cluster
+     * itself.
      *
-     * @param promisedTo store id of the node that it waits for; 0 if it founds a cluster
+     * @param promisedTo store id of the node whose cluster this node waits for; 0 if this node creates the cluster
      * @param name of that node, for messages
-     * @param cluster id of the cluster that it founds; 0 if it waits
+     * @param cluster id of the cluster that this node creates; 0 if it waits
      * @param first payload of that cluster's first entry, which names the members; empty if it waits
      */
-    @SuppressWarnings("ArrayRecordComponent") // nobody compares them
+    @SuppressWarnings("ArrayRecordComponent") // these records are never compared, so array equality does not matter
     public record Pledge(long promisedTo, String name, long cluster, byte[] first) {
 
         /**
-         * To found no cluster, and to wait for another's.
+         * Returns the decision to create no cluster, and to wait for another node's cluster.
          *
-         * @param to its store id
-         * @param name its name, for people
-         * @return the pledge
+         * @param to the other node's store id
+         * @param name the other node's name, for messages
+         * @return the decision
          */
         public static Pledge promise(long to, String name) {
             return new Pledge(to, name, 0, new byte[0]);
         }
 
         /**
-         * To found a cluster.
+         * Returns the decision to create a cluster.
          *
          * @param cluster its id
          * @param first payload of its first entry
-         * @return the pledge
+         * @return the decision
          */
         public static Pledge founding(long cluster, byte[] first) {
             return new Pledge(0, "", cluster, first);
         }
 
-        /** @return whether the node founds a cluster */
+        /**
+         * @return whether this node creates the cluster
+         */
         public boolean founds() {
             return cluster != 0;
         }
     }
 
     /**
-     * Creates the object, not the file.
+     * Prepares access to the file, without creating it.
      *
      * @param disk the node's directory
      * @param store the node's store id
@@ -77,9 +81,10 @@ public final class PledgeFile {
     }
 
     /**
-     * Reads the file.
+     * Reads the stored bootstrap decision.
      *
-     * @return durable; null if there is none, or if it belongs to a node whose identity is gone
+     * @return the decision, which is durable; null if there is none, or if it belongs to an earlier identity of this
+     *     node
      * @throws IOException if it can't be read, or is damaged: the node can no longer tell what it promised
      */
     public @Nullable Pledge read() throws IOException {
@@ -94,7 +99,7 @@ public final class PledgeFile {
                         + " is damaged, which says whether this node may create a cluster. The node has no data yet:"
                         + " empty its directory and start it again");
             }
-            file.force(); // The process may have been killed in the middle of a write.
+            file.force(); // Sync, because the process may have been killed in the middle of a write.
         }
         disk.forceFolder("");
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -126,9 +131,9 @@ public final class PledgeFile {
     }
 
     /**
-     * Replaces the file.
+     * Stores a bootstrap decision, replacing the previous one.
      *
-     * @param pledge durable on return
+     * @param pledge the decision, which is durable on return
      * @throws IOException if it may not be durable
      */
     public void write(Pledge pledge) throws IOException {
@@ -150,9 +155,10 @@ public final class PledgeFile {
     }
 
     /**
-     * Deletes the file, if there is one. If a crash undoes that, it is not read again, as the node belongs to a cluster.
+     * Deletes the file, if there is one. If a crash undoes the deletion, the file is not read again, as the node
+     * belongs to a cluster.
      *
-     * @throws IOException if it failed
+     * @throws IOException if the operation failed
      */
     public void delete() throws IOException {
         disk.delete(NAME);

@@ -14,13 +14,13 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code remnant}: the intact entries that were cut off a damaged log, kept until the log is complete again.
- * Header: format (4 bytes), the last entry before the cut (index 8, term 8), the log's last entry (16), CRC32C of all
- * this (4). Then the entries: length of the payload (4), index (8), term (8), payload, CRC32C of all this (4). Numbers
- * are big-endian.
+ * The file {@code remnant}: the intact entries that were truncated from a damaged log, kept until the log is complete
+ * again. Header: format (4 bytes), the last entry before the truncation point (index 8, term 8), the log's last entry
+ * (16), CRC32C of all this (4). Then the entries: length of the payload (4), index (8), term (8), payload, CRC32C of
+ * all this (4). Numbers are big-endian.
  *
- * <p><b>Durability.</b> It is renamed to its final name once it is synced, so it is either complete or missing. Entries
- * that are damaged later are lost as well.
+ * <p><b>Durability.</b> The file is renamed to its final name once it is synced, so it is either complete or missing.
+ * Entries in it that are damaged later are lost as well.
  *
  * <p><b>Threading.</b> One thread at a time.
  */
@@ -32,13 +32,13 @@ public final class RemnantFile implements AutoCloseable {
     private static final int CHECKSUM = 4;
     private static final int HEADER = 4 + 4 * 8 + CHECKSUM;
     private static final int ENTRY_HEADER = 4 + 8 + 8;
-    /** Remember a position at intervals of about this many bytes. */
+    /** The in-memory index records a file offset at intervals of about this many bytes. */
     private static final int SPACING = 64 << 10;
 
     private final Disk disk;
     private final Disk.File file;
     private final Remnant remnant;
-    /** Positions of some entries, by index; the others follow them. */
+    /** File offsets of some entries, by index; the other entries are found by reading on from there. */
     private final TreeMap<Long, Long> places = new TreeMap<>();
 
     private RemnantFile(Disk disk, Disk.File file, Remnant remnant) {
@@ -47,14 +47,14 @@ public final class RemnantFile implements AutoCloseable {
         this.remnant = remnant;
     }
 
-    /** Writes a remnant. */
+    /** Writes the file with the salvaged tail of a damaged log. */
     public static final class Writer implements AutoCloseable {
         private final Disk disk;
         private final Disk.File file;
         private long position;
 
         /**
-         * Starts writing; an existing remnant stays until {@link #publish}.
+         * Starts writing; an existing salvaged tail stays until {@link #publish}.
          *
          * @param disk the node's directory
          * @param before the last entry before the cut
@@ -113,7 +113,7 @@ public final class RemnantFile implements AutoCloseable {
     }
 
     /**
-     * Whether a remnant exists.
+     * Whether the directory has a salvaged tail.
      *
      * @param disk the node's directory
      * @return also true if it is damaged
@@ -124,7 +124,7 @@ public final class RemnantFile implements AutoCloseable {
     }
 
     /**
-     * Opens the existing remnant.
+     * Opens the existing salvaged tail.
      *
      * @param disk the node's directory
      * @return the file; null if there is none
@@ -162,7 +162,7 @@ public final class RemnantFile implements AutoCloseable {
         }
     }
 
-    /** Indexes the entries up to the first damaged one; later ones can't be found. */
+    /** Indexes the entries up to the first damaged one; entries after that can't be located. */
     private void index() throws IOException {
         long position = HEADER;
         long remembered = Long.MIN_VALUE / 2;
@@ -178,13 +178,15 @@ public final class RemnantFile implements AutoCloseable {
         }
     }
 
-    /** @return what the file contains; the caller may modify it */
+    /**
+     * @return the description of the file's entries; the caller may modify it
+     */
     public Remnant remnant() {
         return remnant;
     }
 
     /**
-     * Reads entries.
+     * Reads consecutive entries from the salvaged tail.
      *
      * @param from index of the first
      * @param maxBytes stop after this many bytes; at least one entry
@@ -249,7 +251,7 @@ public final class RemnantFile implements AutoCloseable {
      * Deletes the file, once the log is complete again and synced. If a crash undoes the deletion, the next start
      * notices that the file is obsolete.
      *
-     * @throws IOException if it failed
+     * @throws IOException if the operation failed
      */
     public void delete() throws IOException {
         close();
@@ -257,10 +259,10 @@ public final class RemnantFile implements AutoCloseable {
     }
 
     /**
-     * Deletes an existing remnant whose missing entries are no longer needed.
+     * Deletes an existing salvaged tail whose missing entries are no longer needed.
      *
      * @param disk the node's directory
-     * @throws IOException if it failed
+     * @throws IOException if the operation failed
      */
     public static void delete(Disk disk) throws IOException {
         disk.delete(NAME);
@@ -268,11 +270,12 @@ public final class RemnantFile implements AutoCloseable {
     }
 
     /**
-     * Renames a damaged remnant: it may hold the last copy of some entries, for people to look at.
+     * Renames a damaged salvaged tail instead of deleting it: it may hold the last copy of some entries, which an
+     * operator may want to inspect.
      *
      * @param disk the node's directory
      * @return its new name
-     * @throws IOException if it failed
+     * @throws IOException if the operation failed
      */
     public static String setAside(Disk disk) throws IOException {
         disk.rename(NAME, DAMAGED);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public record SnapshotCheck(String name, @Nullable SnapshotInfo info, String damage) {
 
     /**
-     * Checks every snapshot that a start would find, and changes none.
+     * Verifies every snapshot file that a starting node would find, and changes none of them.
      *
      * @param disk the node's directory
      * @return the newest first
@@ -27,7 +27,7 @@ public record SnapshotCheck(String name, @Nullable SnapshotInfo info, String dam
         List<String> listed = disk.list(SnapshotFiles.FOLDER);
         List<SnapshotCheck> checks = new ArrayList<>();
         for (String file : listed) {
-            // There may have been a crash while a start renewed the name.
+            // The node may have crashed while it had renamed this snapshot temporarily during a start.
             String name = file.startsWith(SnapshotFiles.RENEWED)
                     ? SnapshotFiles.FOLDER + "/" + file.substring(SnapshotFiles.RENEWED.length())
                     : file;

@@ -22,21 +22,24 @@ import org.slf4j.LoggerFactory;
  * A node's snapshots: files {@code snapshots/term-index}. Sorting by name sorts them by age.
  *
  * <p><b>Durability.</b> A file gets its final name once it is synced, and counts as published once the name is synced
- * too. Until then the previous snapshots stay, so a crash at any point leaves a state to start from. Names found at a
- * start count once they have been written and synced again.
+ * too. Until then the previous snapshots stay, so a crash at any point leaves a state to start from. A snapshot found
+ * at startup counts once its name has been written and synced again.
  *
  * <p><b>Threading.</b> {@link #save} may be called by one thread at a time, and so may {@link #receive}; the two
  * threads may differ. The other methods are thread-safe.
  *
- * <p><b>On failure.</b> A file that can't be written or synced is deleted, and another may be tried. After a name could
- * not be synced, no later one is trusted: every later save and receive is refused, and so is a start.
+ * <p><b>On failure.</b> A file that can't be written or synced is deleted, and another snapshot may be tried. After
+ * syncing a file name has failed, no later sync is trusted: every later save and receive is refused, and so is a start.
  */
 public final class SnapshotFiles implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFiles.class);
     static final String FOLDER = "snapshots";
     private static final String SAVED = FOLDER + "/save.tmp";
     private static final String RECEIVED = FOLDER + "/receive.tmp";
-    /** Prefix of a snapshot that is being {@linkplain #renew renewed}; a file with it is still a valid snapshot. */
+    /**
+     * Temporary name prefix of a snapshot whose name is being {@linkplain #renew rewritten}; a file with this prefix is
+     * still a valid snapshot.
+     */
     static final String RENEWED = FOLDER + "/renew-";
 
     private static final String BAD = ".bad";
@@ -48,17 +51,17 @@ public final class SnapshotFiles implements AutoCloseable {
     private final Disk disk;
     private final int kept;
     private volatile List<SnapshotInfo> published = List.of();
-    /** Snapshots that chunks were read from since the newest was published. */
+    /** The snapshots from which chunks were read for sending since the newest snapshot was published. */
     private final Set<LogPosition> sending = new HashSet<>();
 
     private @Nullable IncomingSnapshot incoming;
     private volatile @Nullable IOException failure;
 
-    /** Restores a state from a snapshot. */
+    /** Restores a state from the content of a snapshot. */
     @FunctionalInterface
     public interface Content {
         /**
-         * Reads the state.
+         * Reads the state from the snapshot's content.
          *
          * @param in ends where the snapshot does
          * @throws IOException if the data is invalid or can't be read
@@ -70,11 +73,11 @@ public final class SnapshotFiles implements AutoCloseable {
      * A published snapshot.
      *
      * @param position the last entry that its state covers
-     * @param configuration in force there
+     * @param configuration the configuration at that entry
      * @param stamp the replicated time there: nanoseconds since the epoch
      * @param length of the whole file in bytes
      * @param name of the file, with its folder
-     * @param digest over all that was applied up to there
+     * @param digest the digest of all entries applied up to that entry
      */
     public record SnapshotInfo(
             LogPosition position, Configuration configuration, long stamp, long length, String name, long digest) {}
@@ -86,7 +89,7 @@ public final class SnapshotFiles implements AutoCloseable {
      * @param offset where the chunk begins
      * @param bytes the chunk; never empty
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // these records are never compared, so array equality does not matter
     public record Chunk(SnapshotInfo info, long offset, byte[] bytes) {}
 
     /**
@@ -103,8 +106,8 @@ public final class SnapshotFiles implements AutoCloseable {
     }
 
     /**
-     * Finds existing snapshots, and deletes what a crash left unfinished. Checks the header of each file, but not its
-     * content: {@link #restore} does, and so does reading the first chunk to send.
+     * Finds existing snapshots, and deletes files that a crash left unfinished. Checks the header of each file, but not
+     * its content: {@link #restore} does that, and so does reading the first chunk to send.
      *
      * @param disk the node's directory
      * @param kept how many to keep; at least 1
@@ -137,22 +140,22 @@ public final class SnapshotFiles implements AutoCloseable {
             }
         }
         if (!found.isEmpty()) {
-            // There may have been a crash between a rename and its sync, and the log may be compacted because of what
-            // we report.
+            // The node may have crashed between a rename and its sync. Make the names durable, because the log may be
+            // compacted on the strength of these snapshots.
             for (SnapshotInfo info : found) {
                 renew(info.name());
             }
             forceNames();
         }
-        // Delete none yet, however many there are: the content of the newest has not been checked.
+        // Delete no snapshot yet, however many there are: the content of the newest one has not been checked.
         found.sort(NEWEST_FIRST);
         published = List.copyOf(found);
     }
 
     /**
-     * Makes the disk write a name again. If the sync after the first rename failed, the operating system still shows
-     * the name, and the next sync may succeed although nothing of it is on disk. A failed sync need not be remembered,
-     * as every start does this: two renames, and no data is copied.
+     * Makes the file system write a snapshot's directory entry again. If the sync after the first rename failed, the
+     * operating system still shows the name, and the next sync may succeed although the name is not on disk. A failed
+     * sync need not be remembered, as every start does this: two renames, and no data is copied.
      */
     private void renew(String name) throws IOException {
         String meanwhile = RENEWED + name.substring(FOLDER.length() + 1);
@@ -160,13 +163,13 @@ public final class SnapshotFiles implements AutoCloseable {
         disk.rename(meanwhile, name);
     }
 
-    /** Completes a renewal that a crash interrupted between the two renames. */
+    /** Completes a rewrite of a snapshot's name that a crash interrupted between the two renames. */
     private String renewed(String listed, List<String> all) throws IOException {
         String name = listed.startsWith(RENEWED) ? FOLDER + "/" + listed.substring(RENEWED.length()) : listed;
         if (name.equals(listed) || !NAME.matcher(name).matches()) {
             return listed;
         }
-        if (all.contains(name)) { // The directory was copied in between. The file with the final name is complete.
+        if (all.contains(name)) { // The directory was copied between the two renames. The file with the final name is complete.
             disk.delete(listed);
             return listed;
         }
@@ -196,7 +199,7 @@ public final class SnapshotFiles implements AutoCloseable {
         return FOLDER + '/' + padded(position.term()) + '-' + padded(position.index());
     }
 
-    /** Padded to the length of the largest number, so that names sort like numbers. */
+    /** Pads a number to the length of the largest long, so that file names sort like numbers. */
     private static String padded(long number) {
         String digits = Long.toString(number);
         return "0".repeat(19 - digits.length()) + digits;
@@ -222,13 +225,13 @@ public final class SnapshotFiles implements AutoCloseable {
     }
 
     /**
-     * Writes and publishes a snapshot, then deletes the oldest surplus ones. Does not {@linkplain Snapshot#discard
-     * discard} the capture.
+     * Writes and publishes a snapshot, then deletes the oldest snapshots beyond the number to keep. Does not
+     * {@linkplain Snapshot#discard discard} the captured state.
      *
      * @param position the last entry that the state covers
-     * @param configuration in force there
-     * @param stamp the replicated time there
-     * @param digest over all that was applied up to there
+     * @param configuration the configuration at that entry
+     * @param stamp the replicated time at that entry
+     * @param digest the digest of all entries applied up to that entry
      * @param snapshot the captured state
      * @return the durable snapshot; or the newest existing one, if that is at least as new
      * @throws IOException if it could not be written or synced; nothing is published
@@ -272,7 +275,7 @@ public final class SnapshotFiles implements AutoCloseable {
      * file complete, so discard the state if this fails.
      *
      * @param info the snapshot
-     * @param fresh an empty state
+     * @param fresh the empty state to restore into
      * @throws CorruptSnapshotException if the file is damaged, truncated or too long
      * @throws IOException if the state rejected the data, the file is gone, or reading failed
      */
@@ -286,7 +289,7 @@ public final class SnapshotFiles implements AutoCloseable {
         try {
             fresh.restore(new DataInputStream(in));
         } catch (IOException | RuntimeException e) {
-            // Damage explains more than the machine's error about it.
+            // If the file is damaged, report the damage instead of the state machine's resulting exception.
             in.throwDamage();
             throw e;
         }
@@ -303,8 +306,8 @@ public final class SnapshotFiles implements AutoCloseable {
     }
 
     /**
-     * Reads a chunk to send. The whole file is verified before the first chunk, as the receiver would refuse it at the
-     * end.
+     * Reads a snapshot chunk to send to a peer. The whole file is verified before the first chunk, as the receiver
+     * would reject a damaged file only at the end.
      *
      * @param wanted the snapshot; if it no longer exists, the newest is read from its beginning
      * @param offset where the chunk begins; if outside the file, its beginning
@@ -336,7 +339,7 @@ public final class SnapshotFiles implements AutoCloseable {
     }
 
     /**
-     * Reads a part of a snapshot's file. Verifies the whole file first if the part begins it.
+     * Reads a part of a snapshot's file. If the part is at offset 0, the whole file is verified first.
      *
      * @param info the snapshot
      * @param from where the part begins
@@ -372,9 +375,9 @@ public final class SnapshotFiles implements AutoCloseable {
      *
      * @param position the last entry that it covers
      * @param total its length in bytes
-     * @param offset where the chunk belongs; 0 with another snapshot than the current one starts that one
+     * @param offset the chunk's offset; offset 0 of a snapshot other than the one being received starts a new transfer
      * @param bytes the chunk
-     * @return what to send next
+     * @return the offset that the sender is to send next, and the snapshot once it is published
      * @throws IOException if it could not be written or synced; what was received is deleted
      */
     public Received receive(LogPosition position, long total, long offset, byte[] bytes) throws IOException {
@@ -420,7 +423,7 @@ public final class SnapshotFiles implements AutoCloseable {
         }
     }
 
-    /** Deletes the file if it has not been published. */
+    /** Deletes the snapshot that is being received, unless it has been published. */
     private void dropIncoming() throws IOException {
         IncomingSnapshot dropped = incoming;
         incoming = null;
@@ -434,7 +437,7 @@ public final class SnapshotFiles implements AutoCloseable {
         checkUsable();
         SnapshotInfo there = find(header.position());
         if (there != null) {
-            deleteQuietly(temporary); // It was saved here while it was being received.
+            deleteQuietly(temporary); // This node saved the same snapshot itself while receiving it.
             return there;
         }
         String name = name(header.position());
@@ -460,7 +463,7 @@ public final class SnapshotFiles implements AutoCloseable {
         all.add(info);
         all.sort(NEWEST_FIRST);
         List<SnapshotInfo> keep = new ArrayList<>(all.subList(0, Math.min(kept, all.size())));
-        // Otherwise a node that is receiving one would have to start again and again.
+        // Keep snapshots that are being sent, or the receiving node would have to start again and again.
         all.stream()
                 .filter(old -> !keep.contains(old) && sending.contains(old.position()))
                 .forEach(keep::add);
@@ -471,7 +474,7 @@ public final class SnapshotFiles implements AutoCloseable {
     }
 
     /**
-     * Renames a damaged snapshot, so that the previous one becomes the newest. Only the last such file is kept.
+     * Renames a damaged snapshot, so that the previous snapshot becomes the newest. Only the last damaged file is kept.
      *
      * @param info found to be damaged by {@link #restore}; nothing happens if it no longer exists
      * @throws IOException if it can't be renamed
@@ -504,7 +507,10 @@ public final class SnapshotFiles implements AutoCloseable {
         return null;
     }
 
-    /** Shares the lock of {@link #add}, as opening a file that was just deleted would create an empty one. */
+    /**
+     * Opens a published snapshot under the same lock as {@link #add}, because opening a file that was just deleted
+     * would create an empty one.
+     */
     private synchronized Disk.File openPublished(SnapshotInfo info) throws IOException {
         if (!published.contains(info)) {
             throw new IOException("snapshot file " + info.name() + " was replaced by a newer one");

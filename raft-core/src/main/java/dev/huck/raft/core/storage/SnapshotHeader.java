@@ -11,12 +11,12 @@ import java.util.zip.CRC32C;
 
 /**
  * The header of a snapshot file: magic (8 bytes), format (4), length of the configuration (4), index (8), term (8),
- * stamp (8), digest (8), the configuration, and the CRC32C of everything before (4).
+ * timestamp (8), digest (8), the configuration, and the CRC32C of everything before (4).
  *
  * @param position the last entry that the state covers
- * @param configuration in force there
- * @param stamp the replicated time there
- * @param digest over all that was applied up to there
+ * @param configuration the configuration at that entry
+ * @param stamp the replicated time at that entry
+ * @param digest the digest of all entries applied up to that entry
  */
 record SnapshotHeader(LogPosition position, Configuration configuration, long stamp, long digest) {
     private static final long MAGIC = 0x4855434b534e4150L; // "HUCKSNAP"
@@ -24,7 +24,7 @@ record SnapshotHeader(LogPosition position, Configuration configuration, long st
     private static final int MAGIC_FORMAT_LENGTH = 8 + 4 + 4;
     private static final int FIXED = MAGIC_FORMAT_LENGTH + 8 + 8 + 8 + 8;
     private static final int CHECKSUM = 4;
-    /** More than any configuration takes; limits what a damaged length makes us allocate. */
+    /** Larger than any real configuration; limits the allocation that a damaged length field can cause. */
     private static final int MAX_CONFIGURATION = 1 << 20;
 
     byte[] encode() {
@@ -77,7 +77,7 @@ record SnapshotHeader(LogPosition position, Configuration configuration, long st
     }
 
     /**
-     * Decodes what {@link #read} returned.
+     * Decodes the header bytes that {@link #read} returned.
      *
      * @param encoded the header
      * @param name of its file, for error messages
@@ -92,7 +92,7 @@ record SnapshotHeader(LogPosition position, Configuration configuration, long st
             long digest = in.getLong();
             return new SnapshotHeader(position, ConfigurationCodec.decode(in), stamp, digest);
         } catch (IllegalArgumentException | IndexOutOfBoundsException | BufferUnderflowException e) {
-            // Not damage, as the checksum is right: written by a newer version, or a bug.
+            // The checksum is correct, so this is not damage: a newer version wrote the header, or there is a bug.
             throw new IOException("the header of snapshot file " + name + " can't be read: " + e.getMessage(), e);
         }
     }

@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The part of a frame that holds a {@link Forwarding} message, after the byte for the type. */
+/** Encodes and decodes the part of a frame that holds a {@link Forwarding} message, after the type byte. */
 final class ForwardingCodec {
     static final byte OPEN = 20;
     static final byte OPENED = 21;
@@ -25,12 +25,12 @@ final class ForwardingCodec {
     static final byte LEFT = 37;
     static final byte EXPECTED = 38;
 
-    /** An item without its command's bytes, an answer without its reply's. */
+    /** The encoded sizes of a forwarded command and of a reply, without the command's or reply's own bytes. */
     private static final int ITEM_HEADER = 8 + 1 + 8 + 4;
 
     private static final int ANSWER_HEADER = 8 + 8 + 4;
 
-    /** In place of the consistency: a write whose rank follows its detail. */
+    /** Written in place of the consistency to mark a blocking write, whose rank follows its detail field. */
     private static final byte RANKED = -2;
 
     private ForwardingCodec() {}

@@ -6,14 +6,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Reads the parts of a frame. Trusts nothing: a length is checked against what is left before anything is allocated for
- * it, and whatever is wrong is reported as a {@link FrameException}, never as another exception.
+ * Reads the fields of a peer frame without trusting them: a length is checked against the remaining bytes before any
+ * memory is allocated for it, and every defect is reported as a {@link FrameException}, never as another exception.
  */
 final class FrameReader {
     private final ByteBuffer in;
 
     /**
-     * Starts at the front.
+     * Creates a reader at the beginning of the frame.
      *
      * @param frame holds the bytes
      * @param length how many bytes of it to read

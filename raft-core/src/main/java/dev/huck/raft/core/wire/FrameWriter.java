@@ -11,9 +11,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the parts of a frame, or only measures them. A frame's layout is written down once and run twice: the first run
- * tells the length, so that a frame of any number of entries is allocated once. Long values are not copied; each becomes a part
- * of its own.
+ * Writes the fields of a peer frame, or only measures them. The code that lays out a frame runs twice: the first run
+ * computes the length, so that a frame with any number of entries is allocated once. Long values are not copied; each
+ * becomes a separate buffer.
  */
 final class FrameWriter {
     /** Values of this many bytes or more are not copied. */
@@ -28,7 +28,7 @@ final class FrameWriter {
     private int begin;
 
     /**
-     * Starts at the front.
+     * Creates a writer at the beginning of a frame.
      *
      * @param out takes the bytes; null to measure only
      */
@@ -104,7 +104,7 @@ final class FrameWriter {
         count(value.length);
     }
 
-    /** Same as {@link #bytes} with the encoded command. */
+    /** Writes a command in the same format as {@link #bytes} would write the encoded command. */
     void command(Command value) {
         int size = value.encodedLength();
         i32(size);

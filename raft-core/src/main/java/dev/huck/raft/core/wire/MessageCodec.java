@@ -45,7 +45,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the part of a frame that {@link MessageWriter} writes, and names the types of messages. */
+/** Decodes the part of a frame that {@link MessageWriter} writes, and defines the type codes of the messages. */
 final class MessageCodec {
     static final Codes<Role> ROLE =
             new Codes<>(List.of(Role.FOLLOWER, Role.CANDIDATE, Role.LEADER, Role.LEARNER, Role.SHUTDOWN));
@@ -80,15 +80,18 @@ final class MessageCodec {
     static final byte INTRODUCTION = 39;
     static final byte CONFIRM = 40;
 
-    /** An entry in {@link Append}: its term and the length of its payload. */
+    /** The encoded size of an entry in {@link Append} without its payload: the term and the payload's length. */
     private static final int ENTRY_HEADER = 8 + 4;
 
-    /** A figure in {@link RollCall.Answer}: the length of its name, and the value. */
+    /** The encoded size of a statistic in {@link RollCall.Answer} without its name: the name's length and the value. */
     private static final int FIGURE = 4 + 8;
 
     private MessageCodec() {}
 
-    /** The oldest version of the protocol that can express this, so that older nodes understand as much as possible. */
+    /**
+     * Returns the oldest protocol version that can express the message, so that older nodes understand as many messages
+     * as possible.
+     */
     static int version(PeerMessage message) {
         boolean two = message instanceof ServeChunk
                 || message instanceof NoChunk
@@ -193,7 +196,9 @@ final class MessageCodec {
         return message.leader() != message.from();
     }
 
-    /** From version 2 on, the node to answer comes last, if it is not the sender. */
+    /**
+     * Decodes a snapshot chunk. From version 2 on, the leader's store id comes last, if the leader is not the sender.
+     */
     private static InstallSnapshot install(long from, long to, long term, FrameReader in, int version)
             throws FrameException {
         long stream = in.i64();

@@ -227,7 +227,7 @@ final class MessageWriter implements PeerMessage.Handler, Message.Handler, Compa
         }
     }
 
-    /** Comes after everything that version 1 has. */
+    /** Writes the applied index, which comes after all fields of protocol version 1. */
     private void applied(@Nullable Applied applied) {
         if (applied != null) {
             out.i64(applied.index());
@@ -235,7 +235,7 @@ final class MessageWriter implements PeerMessage.Handler, Message.Handler, Compa
         }
     }
 
-    // ---- admission and roll calls
+    // ---- joining and member status
 
     @Override
     public void on(JoinRequest m) {
@@ -329,7 +329,7 @@ final class MessageWriter implements PeerMessage.Handler, Message.Handler, Compa
         out.i32(member.versions().machineMax());
     }
 
-    // ---- comparisons
+    // ---- digests
 
     @Override
     public void on(Comparison message) {

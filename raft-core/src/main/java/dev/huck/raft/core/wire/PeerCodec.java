@@ -8,10 +8,11 @@ import java.util.List;
 import java.util.zip.CRC32C;
 
 /**
- * Envelopes as frames. Version of the protocol (2 bytes), cluster id (8), group id (8), receiver (8), sender's address
- * (4 for its length, then UTF-8), its incarnation (8) and run (8), the receiver's run that it has on record (8), type
- * (1), the message, and at the end the CRC32C of everything before it (4). Numbers are big-endian. Version and checksum
- * have the same place in every version, so that a newer version can be told from damage.
+ * Encodes envelopes as frames and decodes them. Layout: version of the protocol (2 bytes), cluster id (8), group id
+ * (8), receiver (8), sender's address (4 for its length, then UTF-8), the sender's incarnation (8) and run id (8), the
+ * receiver's run id that the sender has on record (8), type (1), the message, and at the end the CRC32C of everything
+ * before it (4). Numbers are big-endian. Version and checksum have the same position in every version, so that a newer
+ * version can be told from damage.
  */
 public final class PeerCodec {
     /** The newest version of the protocol; all versions from 1 on are understood. */
@@ -23,7 +24,7 @@ public final class PeerCodec {
     private PeerCodec() {}
 
     /**
-     * Writes an envelope, in the oldest version that can express it.
+     * Encodes an envelope in the oldest protocol version that can express it.
      *
      * @param envelope what to send
      * @return the frame
@@ -59,11 +60,12 @@ public final class PeerCodec {
     }
 
     /**
-     * Reads a frame. Takes no more memory than a small multiple of the frame's own length, whatever the frame claims.
+     * Decodes a frame. Takes no more memory than a small multiple of the frame's own length, whatever lengths the frame
+     * claims.
      *
      * @param frame any bytes
      * @return what {@link #encode} was given
-     * @throws FrameException when they are not an undamaged frame of a known version; the message says why
+     * @throws FrameException when the bytes are not an undamaged frame of a known version; the message says why
      */
     public static Envelope decode(byte[] frame) throws FrameException {
         return decode(frame, NEWEST);
@@ -75,7 +77,7 @@ public final class PeerCodec {
      * @param frame any bytes
      * @param newest the newest version to understand
      * @return what {@link #encode} was given
-     * @throws FrameException when they are not an undamaged frame of these versions; the message says why
+     * @throws FrameException when the bytes are not an undamaged frame of these versions; the message says why
      */
     public static Envelope decode(byte[] frame, int newest) throws FrameException {
         if (frame.length < SHORTEST) {

@@ -1,2 +1,2 @@
-/** The messages between nodes, as bytes. */
+/** Encodes the messages between nodes as bytes, and decodes them. */
 package dev.huck.raft.core.wire;

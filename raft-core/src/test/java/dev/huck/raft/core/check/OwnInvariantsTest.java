@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a node can find out about itself: each mistake is seen, and what is nearly one and right is not. */
+/** Tests that a node's own invariant checks report each violation, and do not report similar but legal behaviour. */
 class OwnInvariantsTest {
     private static final Configuration ONE_TO_THREE = configuration(1, Part.VOTER);
 

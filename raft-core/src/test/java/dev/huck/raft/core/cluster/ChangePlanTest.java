@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** What a change makes of a configuration. */
+/** Tests which configuration results from a membership change, and which changes are refused. */
 class ChangePlanTest {
     private static final Configuration THREE =
             new Configuration(7, List.of(voter(1), voter(2), voter(3)), Configuration.Settings.DEFAULT);
@@ -205,7 +205,7 @@ class ChangePlanTest {
                     meet(next, next.afterJoint());
                     next = next.afterJoint();
                 }
-                assertTrue(next.isQuorum(id -> true), "somebody votes in " + next);
+                assertTrue(next.isQuorum(id -> true), "there is no voter in " + next);
                 current = next.at(current.index() + 1);
             }
         }
@@ -216,7 +216,7 @@ class ChangePlanTest {
             int in = set;
             assertFalse(
                     before.isQuorum(id -> (in >> id & 1) == 1) && after.isQuorum(id -> (in >> id & 1) == 0),
-                    () -> parts(before) + " and " + parts(after) + " decide apart: " + Integer.toBinaryString(in));
+                    () -> parts(before) + " and " + parts(after) + " have disjoint quorums: " + Integer.toBinaryString(in));
         }
     }
 }

@@ -13,8 +13,9 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /**
- * Dissertation §4.2.1: a new voter must be caught up and reachable. A learner that had caught up long ago is promoted at once
- * if it still keeps up, and waits as a newcomer if it does not. Three others vote, so none of this is for want of a quorum.
+ * Tests that a new voter must be caught up and reachable (dissertation §4.2.1). A learner that caught up long ago is
+ * promoted at once if it still keeps up, and waits as a joining member if it does not. Three other nodes vote, so a
+ * missing quorum is never the reason for waiting.
  */
 class CatchingUpTest {
     private final CoreCluster cluster = CoreCluster.of(3).start();
@@ -62,7 +63,7 @@ class CatchingUpTest {
     void aLearnerThatHasBegunToMissMessagesIsNotPromoted() {
         cluster.drop = message -> message.to() == learner.id;
         cluster.propose(leader, "a");
-        cluster.run(400); // It answered within the election timeout, and what was sent since is taken for lost.
+        cluster.run(400); // The learner replied within the election timeout, but the entries sent since then count as lost.
         promote();
         cluster.run(50);
         assertEquals(Part.JOINING, voting());
@@ -78,7 +79,7 @@ class CatchingUpTest {
         promote();
         for (int i = 0; i < 20; i++) {
             cluster.run(100);
-            assertEquals(Part.JOINING, voting(), "it answers heartbeats, and has nothing of what they are about");
+            assertEquals(Part.JOINING, voting(), "the learner answers heartbeats, but has stored no new entries");
         }
     }
 

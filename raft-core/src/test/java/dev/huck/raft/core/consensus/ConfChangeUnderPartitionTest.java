@@ -17,12 +17,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The membership changes while the cluster is parted, and a side that has no majority believes that it leads: what the
- * other one answered must not be lost (the split brain of redisraft#17).
+ * Tests membership changes during a network partition in which the side without a majority believes that it has the
+ * leader: writes that the other side acknowledged must not be lost (the split brain of redisraft#17).
  */
 class ConfChangeUnderPartitionTest {
 
-    /** Parts the cluster: messages pass only between hosts of one side. */
+    /** Partitions the cluster: messages pass only between nodes on the same side. */
     private static void part(CoreCluster cluster, Set<Long> side) {
         cluster.drop = message -> side.contains(message.from()) != side.contains(message.to());
     }
@@ -37,7 +37,7 @@ class ConfChangeUnderPartitionTest {
         CoreCluster cluster = CoreCluster.of(4).start();
         Host old = cluster.elect();
         Host with = cluster.host((old.id + companion - 1) % 4 + 1);
-        // The old leader has just removed some of those that it can't hear from now on.
+        // The old leader has just proposed to remove some of the nodes that the partition is about to cut off.
         List<Change.Step> removed = new ArrayList<>();
         for (Host other : cluster.hosts.values()) {
             if (other != old && other != with && removed.size() < atOnce) {
@@ -101,7 +101,7 @@ class ConfChangeUnderPartitionTest {
         agree(cluster);
     }
 
-    /** What was applied on any two hosts is the same as far as both are. */
+    /** Asserts that of any two nodes' applied commands, the shorter list is a prefix of the longer. */
     static void agree(CoreCluster cluster) {
         List<String> longest = List.of();
         for (List<String> commands : cluster.commands().values()) {

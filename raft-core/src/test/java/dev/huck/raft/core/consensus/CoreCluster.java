@@ -30,21 +30,21 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several cores in one thread, for scripted scenarios: messages wait until the script delivers them, disks hold what was
- * written and know what was synced, and time stands still until the script moves it.
+ * Several consensus cores in one thread, for scripted tests: messages wait until the test delivers them, fake disks
+ * keep the written entries, and time stands still until the test advances it.
  */
 final class CoreCluster {
     static final long MILLIS = 1_000_000L;
     static final Settings SETTINGS =
             new Settings(Durability.HIGH, 100 * MILLIS, 600 * MILLIS, 1200 * MILLIS, 100, SessionBounds.DEFAULT);
 
-    /** 0.9 of the shortest election timeout. */
+    /** The duration of a leader lease: 0.9 times the minimum election timeout. */
     static final long LEASE = 540 * MILLIS;
 
     final TreeMap<Long, Host> hosts = new TreeMap<>();
     final ArrayDeque<Message> network = new ArrayDeque<>();
     final Set<Long> cutOff = new HashSet<>();
-    /** Whose clocks stand still. */
+    /** The nodes whose timers do not fire, as if their processes were paused. */
     final Set<Long> frozen = new HashSet<>();
 
     Predicate<Message> drop = message -> false;
@@ -52,7 +52,7 @@ final class CoreCluster {
     long now = 1000 * MILLIS;
     private long batches;
 
-    /** One node's disk and core. */
+    /** One node's fake disk and consensus core. */
     final class Host {
         final long id;
         HardState hardState = new HardState(1, 0);
@@ -65,13 +65,13 @@ final class CoreCluster {
         final ArrayDeque<Effect.Persist> unwritten = new ArrayDeque<>();
         final ArrayDeque<Effect.SendAfter> held = new ArrayDeque<>();
         boolean slowDisk;
-        /** The machine takes entries and applies none. */
+        /** Whether the state machine accepts entries but never applies them. */
         boolean stuckMachine;
 
         Loss loss = Loss.NONE;
         private boolean ending;
         private boolean mended;
-        /** What is left of a log that was damaged. */
+        /** The intact entries that were truncated from a damaged log. */
         final List<LogEntry> whole = new ArrayList<>();
 
         @Nullable
@@ -104,7 +104,7 @@ final class CoreCluster {
             held.clear();
         }
 
-        /** Loses power, and with it the last entries of the log. */
+        /** Simulates a power loss, in which the node loses the last entries of its log. */
         void losePower(int entries) {
             crash();
             for (int i = 0; i < entries; i++) {
@@ -113,7 +113,10 @@ final class CoreCluster {
             loss = Loss.POWER;
         }
 
-        /** Stops, and finds these entries damaged: the log is cut off before the first, and the whole ones are kept. */
+        /**
+         * Stops the node and damages these entries: the log is truncated before the first of them, and the intact
+         * entries after it are salvaged.
+         */
         void damage(Long... indexes) {
             crash();
             List<Long> damaged = List.of(indexes);
@@ -164,7 +167,7 @@ final class CoreCluster {
                             read.token(),
                             disk.stream().filter(e -> e.index() >= read.from()).toList()));
                 } else if (effect instanceof Effect.ReadRemnant read) {
-                    // As far as there is none missing.
+                    // Return the salvaged entries up to the first gap.
                     List<LogEntry> found = new ArrayList<>();
                     whole.stream()
                             .filter(e -> e.index() == read.from() + found.size())
@@ -184,7 +187,7 @@ final class CoreCluster {
             }
         }
 
-        /** Writes and syncs all that waits. */
+        /** Writes and syncs all pending writes. */
         void write() {
             while (!unwritten.isEmpty()) {
                 Effect.Persist persist = unwritten.removeFirst();
@@ -234,7 +237,7 @@ final class CoreCluster {
             return notable.stream().filter(kind::isInstance).map(kind::cast).toList();
         }
 
-        /** Commands applied, as text. */
+        /** Returns the names of the commands that this node has applied. */
         List<String> commands() {
             List<String> names = new ArrayList<>();
             for (LogEntry entry : applied) {
@@ -246,7 +249,7 @@ final class CoreCluster {
         }
     }
 
-    /** Hosts 1 to n, all voters, with the configuration as first entry; none started. */
+    /** Creates nodes 1 to n, all voters, with the configuration as their first entry; no node is started. */
     static CoreCluster of(int voters) {
         CoreCluster cluster = new CoreCluster();
         List<Member> members = new ArrayList<>();
@@ -283,7 +286,7 @@ final class CoreCluster {
         return this;
     }
 
-    /** Delivers everything that is under way, and what that leads to. */
+    /** Delivers all messages in flight, and all messages that they cause. */
     void settle() {
         int budget = 100_000;
         while (!network.isEmpty()) {
@@ -302,12 +305,15 @@ final class CoreCluster {
         }
     }
 
-    /** From now on loses nothing, and notes in the one field when the newest append that arrives anywhere left. */
+    /**
+     * Stops dropping messages, and returns a one-element array that always holds the send time of the newest delivered
+     * append.
+     */
     long[] beats() {
         long[] at = {0};
         drop = message -> {
             if (message instanceof Message.Append) {
-                at[0] = now; // It is delivered before time goes on.
+                at[0] = now; // The message is delivered before time advances, so this is also its send time.
             }
             return false;
         };
@@ -322,7 +328,7 @@ final class CoreCluster {
         }
     }
 
-    /** Lets ten milliseconds pass, and delivers nothing. */
+    /** Advances time by ten milliseconds without delivering any message. */
     void tick() {
         now += 10 * MILLIS;
         for (Host host : hosts.values()) {
@@ -333,7 +339,7 @@ final class CoreCluster {
         }
     }
 
-    /** Lets time pass until there is one leader that its quorum follows. */
+    /** Advances time until a node that is not cut off is leader, and returns that node. */
     Host elect() {
         for (int i = 0; i < 1000; i++) {
             run(10);
@@ -351,7 +357,9 @@ final class CoreCluster {
         host.step(new Event.Propose(++batches, List.of(Command.of(name)), now, 7));
     }
 
-    /** Asks for a change of voters and delivers messages until it is proposed, and not one more. */
+    /**
+     * Requests a change of voters, and delivers messages only until the leader has appended the joint configuration.
+     */
     void proposeChange(Host leader, Change change) {
         leader.step(new Event.ChangeMembers(1, change));
         while (!leader.up().configuration().isJoint()) {

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** A change of voters is proposed on what a round says that left after it was asked for, and on nothing older. */
+/**
+ * Tests that a leader proposes a change of voters only after replies to a heartbeat round that it sent after the
+ * request; older replies do not count.
+ */
 class FreshRoundTest {
     private final CoreCluster cluster = CoreCluster.of(3).start();
     private final Host leader = cluster.elect();
@@ -53,7 +56,7 @@ class FreshRoundTest {
     void aChangeIsProposedOnceThoseItLeansOnHaveAnsweredARoundThatLeftAfterIt() {
         cluster.network.clear();
         remove(1, second);
-        assertFalse(isJoint(), "both answered a moment ago, and that says nothing of now");
+        assertFalse(isJoint(), "replies from before the request must not count");
         cluster.drop = message -> message.from() == second.id;
         cluster.settle();
         assertTrue(isJoint() || leader.up().configuration().member(second.id) == null, "only the first is needed");
@@ -189,7 +192,7 @@ class FreshRoundTest {
             elected = to.up().role() == Role.LEADER ? to : null;
         }
         cluster.run(300);
-        assertEquals(Loss.POWER, elected.up().loss(), "that it has recovered is not written down yet");
+        assertEquals(Loss.POWER, elected.up().loss(), "the end of the recovery is not on disk yet");
         long removed = other(elected).id;
         elected.step(new Event.ChangeMembers(1, Change.of(new Change.Remove(removed))));
         cluster.run(650);
@@ -198,7 +201,7 @@ class FreshRoundTest {
         assertEquals(List.of(elected.id), unfit(refused));
     }
 
-    /** One that has caught up while nobody else was heard: what the others answered comes late. */
+    /** Lets a new member catch up while the other voters' replies are held back, and returns those replies. */
     private List<Message> promotionThatWaits() {
         Host newcomer = cluster.add(4);
         newcomer.hardState = new HardState(0, 0);

@@ -13,15 +13,17 @@ import dev.huck.raft.core.message.Message.TimeoutNow;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that are there, and hear, and answer, and get nothing done. */
+/**
+ * Tests grey failures: nodes that are running and answer messages, but whose disk or state machine makes no progress.
+ */
 class GreyFailureTest {
-    /** Three of the longest election timeouts. */
+    /** Three times the maximum election timeout, in milliseconds. */
     private static final long SOON = 3 * CoreCluster.SETTINGS.electionMaxNanos() / CoreCluster.MILLIS;
 
     private final CoreCluster cluster = CoreCluster.of(3).start();
     private final Host first = cluster.elect();
 
-    /** Whoever leads the highest term. */
+    /** Returns the leader with the highest term. */
     private Host leader() {
         Host best = first;
         for (Host host : cluster.hosts.values()) {
@@ -61,7 +63,7 @@ class GreyFailureTest {
         cluster.run(10 * SOON);
         long index = first.up().commitIndex();
         cluster.host(first.id == 1 ? 2 : 1).step(new Event.Applied(index));
-        cluster.run(SOON / 6); // They don't all finish at the same moment.
+        cluster.run(SOON / 6); // The nodes don't all finish the command at the same moment.
         first.step(new Event.Applied(index));
         cluster.run(SOON);
         assertEquals(first.id, leader().id);
@@ -70,7 +72,7 @@ class GreyFailureTest {
 
     @Test
     void leaderWhoseMachineStandsStillHandsOverToOneThatGoesOn() {
-        Host stuck = cluster.host(first.id == 1 ? 2 : 1); // Its log would make it the first choice.
+        Host stuck = cluster.host(first.id == 1 ? 2 : 1); // Judging by its log alone, this node would be the first choice.
         first.stuckMachine = true;
         stuck.stuckMachine = true;
         cluster.propose(first, "set");
@@ -94,7 +96,7 @@ class GreyFailureTest {
 
     @Test
     void inProtocolOneALeaderWhoseMachineStandsStillHandsOverToTheLongestLog() {
-        cluster.run(300); // They have reported their machines, and do so no more.
+        cluster.run(300); // The nodes have reported their applied indexes so far, and stop doing so from here on.
         cluster.hosts.values().forEach(host -> host.up().protocolMax(1));
         Host lagging = cluster.host(first.id == 1 ? 2 : 1);
         lagging.slowDisk = true;
@@ -112,14 +114,16 @@ class GreyFailureTest {
         assertNotEquals(first.id, leader().id);
     }
 
-    /** The shell tells it: the disk may hang while the log has nothing to write. */
+    /**
+     * The event loop reports a stalled disk to the core, because the disk may hang while the log has nothing to write.
+     */
     @Test
     void leaderWhoseDiskAnswersNothingGoesSilent() {
         first.step(new Event.DiskStalled());
         assertEquals(Role.FOLLOWER, first.up().role());
     }
 
-    /** At eight megabytes a second, which is slow, a command of a hundred of them takes twelve seconds. */
+    /** At the assumed minimum of eight megabytes a second, a command of 100 MB takes twelve seconds. */
     @Test
     void leaderWhoseDiskWritesALargeCommandLeadsOnForAsLongAsThatMayTake() {
         first.slowDisk = true;
@@ -134,7 +138,7 @@ class GreyFailureTest {
         assertNotEquals(first.id, leader().id);
     }
 
-    /** Else it would be under way several times, and each time take as long. */
+    /** Otherwise several copies of the command would be in flight, and each would take just as long. */
     @Test
     void largeCommandIsNotSentAgainWhileItMayBeOnItsWay() {
         int[] sent = {0};
@@ -151,7 +155,7 @@ class GreyFailureTest {
         assertEquals(4, sent[0]);
     }
 
-    /** A process that looks for memory for such a command, or collects what it left, answers nobody. */
+    /** A process that allocates memory for a large command, or collects its garbage, answers no messages meanwhile. */
     @Test
     void nodesWaitLongerForALeaderThatTakesInALargeCommandWithThem() {
         cluster.hosts.values().forEach(host -> host.stuckMachine = true);
@@ -209,7 +213,7 @@ class GreyFailureTest {
 
     @Test
     void leadershipIsNotHandedToOneWhoseMachineIsSuspectToo() {
-        Host suspect = cluster.host(first.id == 1 ? 2 : 1); // It would be the first choice.
+        Host suspect = cluster.host(first.id == 1 ? 2 : 1); // This node would otherwise be the first choice.
         suspect.step(new Event.MachineDistrusted());
         first.step(new Event.MachineDistrusted());
         cluster.run(SOON);
@@ -270,7 +274,7 @@ class GreyFailureTest {
         suspect.step(new Event.MachineDistrusted());
         first.step(new Event.Transfer());
         cluster.run(700);
-        assertEquals(first.id, leader().id, "a leader whose machine is well goes on");
+        assertEquals(first.id, leader().id, "a leader with a healthy state machine keeps leading");
         suspect.step(new Event.MachineRestarted(0, 0));
         cluster.cutOff.add(6 - first.id - suspect.id);
         cluster.run(700);

@@ -6,7 +6,7 @@ import dev.huck.raft.api.Role;
 import dev.huck.raft.core.consensus.CoreCluster.Host;
 import org.junit.jupiter.api.Test;
 
-/** Where nothing fails, nobody is refused and nobody else comes to lead (redisraft#21). */
+/** Tests that without faults no request is rejected and the leader never changes (redisraft#21). */
 class HealthyClusterTest {
 
     @Test

@@ -13,7 +13,7 @@ import dev.huck.raft.core.entry.Entries;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** What a log and a snapshot may look like after a crash, row by row. */
+/** Tests what a starting node does with each combination of log and snapshot that a crash can leave. */
 class InitialStateTest {
     private static final LogPosition START = LogPosition.START;
 

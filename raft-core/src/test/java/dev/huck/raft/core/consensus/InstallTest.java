@@ -12,12 +12,14 @@ import dev.huck.raft.core.consensus.CoreCluster.Host;
 import dev.huck.raft.core.entry.Entries;
 import org.junit.jupiter.api.Test;
 
-/** A snapshot that a leader sent is whole, and meets the log that is there (Raft §7). */
+/** Tests what a follower does with its existing log once it has received a complete snapshot (Raft §7). */
 class InstallTest {
     private final CoreCluster cluster = CoreCluster.of(3);
     private final Host follower = cluster.host(1);
 
-    /** With entries 2 to 5 of term 1 in its log, of which it knows none to be committed, in a term that is later. */
+    /**
+     * Starts the follower in term 5, with entries 2 to 5 of term 1 in its log, none of which it knows to be committed.
+     */
     private Raft started() {
         follower.hardState = new HardState(5, 0);
         for (long index = 2; index <= 5; index++) {
@@ -60,7 +62,7 @@ class InstallTest {
         Host leader = three.elect();
         Host behind = three.host(leader.id % 3 + 1);
         three.cutOff.add(behind.id);
-        three.run(2_000); // Until it counts as one that does not answer.
+        three.run(2_000); // Wait until the leader counts the node as unresponsive.
         for (int i = 0; i < 2_000; i++) {
             three.propose(leader, "x" + i);
             three.settle();

@@ -17,7 +17,10 @@ import dev.huck.raft.core.message.Message.TimeoutNow;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** Dissertation §6.4.1, with the clock of design: a lease is 0.9 of the shortest election timeout, from the time of sending. */
+/**
+ * Tests leader leases (dissertation §6.4.1): a lease lasts 0.9 times the minimum election timeout, counted from when
+ * the confirmed heartbeat was sent.
+ */
 class LeaseTest {
     private static final long MILLIS = CoreCluster.MILLIS;
     private final CoreCluster cluster = CoreCluster.of(3).start();
@@ -44,7 +47,7 @@ class LeaseTest {
         long sent = beat[0];
         cluster.drop = message -> message instanceof Append || message instanceof AppendReply;
         cluster.run(200);
-        // The answer comes now; what it answers had left by then.
+        // The reply arrives now, but the heartbeat that it answers was sent at least 200 ms ago.
         leader.step(new Event.Received(late[0]));
         assertEquals(sent + CoreCluster.LEASE, leader.up().leaseUntil());
         assertTrue(sent <= cluster.now - 200 * MILLIS);
@@ -85,7 +88,7 @@ class LeaseTest {
     @Test
     void aLeaseIsVoidAfterAPauseUntilALaterRoundIsConfirmed() {
         assertTrue(hasLease());
-        cluster.now += 310 * MILLIS; // less than a lease, more than a turn may take
+        cluster.now += 310 * MILLIS; // shorter than a lease, but long enough to count as a process pause
         leader.step(new Event.Propose(99, java.util.List.of(dev.huck.raft.api.Command.of("a")), cluster.now, 1));
         assertFalse(hasLease());
         cluster.settle();
@@ -113,7 +116,7 @@ class LeaseTest {
         assertTrue(hasLease());
     }
 
-    /** The one that is left stands as soon as it starts, as nobody else votes. */
+    /** The remaining node elects itself as soon as it restarts, because it is the only voter. */
     @Test
     void aLeaderThatRemovesItselfHasNoLease() {
         CoreCluster two = CoreCluster.of(2).start();
@@ -124,7 +127,7 @@ class LeaseTest {
         while (removed.up().configuration().isVoter(removed.id)) {
             two.deliver(two.network.removeFirst());
         }
-        left.slowDisk = true; // so that it answers, and the removal does not commit
+        left.slowDisk = true; // so that the node answers heartbeats, but the removal does not commit
         two.run(300);
         assertEquals(Role.LEADER, removed.up().role());
         assertFalse(two.now < removed.up().leaseUntil());

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** A node whose log is damaged in places: it keeps its word, and gets back what it lost. */
+/** Tests that a node with damaged log entries still votes as if it had them, and restores them from other nodes. */
 class LogRepairTest {
     private static final List<String> NAMES = List.of("a", "b", "c", "d", "e", "f", "g", "h");
 
@@ -32,7 +32,7 @@ class LogRepairTest {
         return cluster.host(id);
     }
 
-    /** Eight commands on all nodes, of which all know that they are committed; then all stop. Returns the last entry. */
+    /** Commits eight commands on all nodes, then stops all nodes. Returns the index of the last entry. */
     private long fill() {
         Host leader = cluster.elect();
         for (String name : NAMES) {
@@ -83,7 +83,7 @@ class LogRepairTest {
         cluster.propose(leader, "a");
         cluster.run(300);
         assertEquals(List.of("a"), other.commands());
-        leader.crash(); // It had the only other copy.
+        leader.crash(); // The leader had the only other copy of the entry.
         other.damage(other.disk.get(other.disk.size() - 1).index());
         other.start();
         cluster.cutOff.clear();
@@ -119,7 +119,7 @@ class LogRepairTest {
         cluster.run(10_000);
         assertEquals(Role.FOLLOWER, host(1).up().role());
         assertEquals(Role.FOLLOWER, host(2).up().role());
-        assertEquals(last, host(1).up().position().index(), "its word reaches as far as before");
+        assertEquals(last, host(1).up().position().index(), "its log position for elections is unchanged");
         host(3).start();
         cluster.drop = message -> false;
         cluster.elect();
@@ -131,7 +131,7 @@ class LogRepairTest {
         Host leader = cluster.elect();
         Host other = host(leader.id == 1 ? 2 : 1);
         Host third = host(6 - leader.id - other.id);
-        // The old leader's last entries are on no other node; others follow the same entry there.
+        // The old leader's last entries are on no other node; the other nodes have different entries at those indexes.
         cluster.cutOff.add(leader.id);
         cluster.propose(leader, "lost");
         cluster.propose(leader, "alone");
@@ -177,7 +177,7 @@ class LogRepairTest {
         host.damage(4L);
         host.start();
         others.deliver(new Append(
-                2, 1, 6, 1, 1, new LogPosition(3, 1), List.of(entry(4, 4), entry(5, 4)), 0)); // And it is gone.
+                2, 1, 6, 1, 1, new LogPosition(3, 1), List.of(entry(4, 4), entry(5, 4)), 0)); // The new leader then disappears.
         others.run(5_000);
         assertEquals(new LogPosition(5, 4), host.up().last());
         assertEquals(new LogPosition(5, 4), host.up().position(), "what was lost was never committed");
@@ -193,10 +193,10 @@ class LogRepairTest {
         host.disk.add(new LogEntry(
                 4,
                 1,
-                Entries.configuration(4, new Configuration(4, four, CoreCluster.SETTINGS)))); // Nobody else has it.
+                Entries.configuration(4, new Configuration(4, four, CoreCluster.SETTINGS)))); // No other node has this configuration entry.
         host.damage(2L);
         host.start();
-        host.slowDisk = true; // So it has not yet written down that nothing is missing any more.
+        host.slowDisk = true; // With a slow disk, the node can't yet record that the repair has ended.
         others.deliver(new Append(2, 1, 2, 1, 1, new LogPosition(1, 1), List.of(entry(2, 1), entry(3, 1)), 0));
         assertEquals(4, host.up().configuration().index(), "it may have been committed");
         others.deliver(new Append(2, 1, 2, 1, 1, new LogPosition(3, 1), List.of(entry(4, 2), entry(5, 2)), 0));
@@ -216,7 +216,8 @@ class LogRepairTest {
         }
         host(3).crash();
         host(1).damage(4L, 5L, 6L, 7L);
-        // Part of it came from a leader that is gone: nobody knows here that it is the old way.
+        // Part of the gap was filled by a leader that is gone, so the node can't tell whether these entries match its
+        // old log.
         host(1).disk.add(entry(4, 1));
         host(1).disk.add(entry(5, 1));
         host(2).damage(9L);
@@ -240,7 +241,7 @@ class LogRepairTest {
             host(id).losePower(3);
         }
         longest.losePower(0);
-        longest.damage(last - 1); // Nobody else has it any more.
+        longest.damage(last - 1); // No other node has this entry any more.
         cluster.start();
         cluster.elect();
         cluster.run(2_000);
@@ -257,7 +258,7 @@ class LogRepairTest {
         host(1).damage(3L);
         host(2).losePower(0);
         Host behind = host(3);
-        behind.disk.remove(behind.disk.size() - 1); // It never had the last entry.
+        behind.disk.remove(behind.disk.size() - 1); // This node never had the last entry.
         for (Host host : List.of(host(2), behind)) {
             host.snapshot = new LogPosition(5, host.disk.get(4).term());
             host.snapshotConfiguration = new Configuration(1, voters(3), CoreCluster.SETTINGS);

@@ -18,7 +18,7 @@ import dev.huck.raft.core.message.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Raft §6; dissertation §4: changes of membership. */
+/** Tests membership changes (Raft §6; dissertation §4). */
 class MembershipTest {
 
     @Test
@@ -92,7 +92,7 @@ class MembershipTest {
         Host leader = cluster.elect();
         long removed = leader.id == 3 ? 2 : 3;
         cluster.proposeChange(leader, Change.of(new Change.Remove(removed)));
-        // The joint entry reaches the others; what commits it does not come back.
+        // The joint configuration reaches the other nodes, but their acknowledgements are lost.
         cluster.drop = message -> message instanceof Message.AppendReply;
         cluster.settle();
         leader.crash();
@@ -360,7 +360,7 @@ class MembershipTest {
                 cluster.run(200);
             }
             cluster.cutOff.clear();
-            // One exchange, too little for what came meanwhile.
+            // Allow one exchange of messages, which is too little for the entries appended meanwhile.
             cluster.drop = message -> message instanceof Message.Append append
                     && !append.entries().isEmpty()
                     && append.entries().get(append.entries().size() - 1).index()
@@ -369,7 +369,7 @@ class MembershipTest {
             cluster.drop = message -> false;
             assertEquals(Part.JOINING, leader.up().configuration().member(2).part(), "in round " + round);
         }
-        cluster.run(30_000); // What was lost so often is waited for with patience.
+        cluster.run(30_000); // After so many lost messages, the leader's reply timeout for this peer is long.
         assertTrue(leader.up().configuration().isVoter(2));
     }
 
@@ -381,7 +381,8 @@ class MembershipTest {
                 cluster.hosts.keySet().stream().filter(id -> id != leader.id).toList();
         newcomer(cluster, 4);
         newcomer(cluster, 5);
-        // The joint configuration is committed; what follows it reaches one node, and that one is to go too.
+        // The joint configuration is committed; the final configuration reaches only one node, and that node is being
+        // demoted.
         long only = others.get(0);
         cluster.drop = message -> message instanceof Message.Append append
                 && message.to() != only
@@ -415,7 +416,7 @@ class MembershipTest {
         cluster.cutOff.clear();
         long term = leader.up().term();
         cluster.run(10_000);
-        assertTrue(cluster.host(removed).up().configuration().isVoter(removed), "it knows nothing of it");
+        assertTrue(cluster.host(removed).up().configuration().isVoter(removed), "the node does not know of its removal");
         assertEquals(Role.LEADER, leader.up().role());
         assertEquals(term, leader.up().term());
     }

@@ -12,17 +12,23 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The core takes time, randomness and the disk's word as inputs; nothing in it may reach for them. */
+/**
+ * Checks the sources of the consensus core: it gets time, randomness and disk results as inputs, and must not access
+ * them directly.
+ */
 class PurityTest {
     private static final Path ENGINE = Path.of("src/main/java/dev/huck/raft/core");
-    /** The core, and the data that it works with. */
+    /** The packages of the consensus core and of the data types that it uses. */
     private static final List<String> PACKAGES = List.of("consensus", "cluster", "entry", "message");
 
     private static final Pattern AMBIENT = Pattern.compile(
             "System\\.(nanoTime|currentTimeMillis)|Instant\\.now|new Random\\(|ThreadLocalRandom|SecureRandom|\\bThread\\b"
                     + "|java\\.(io|net|nio\\.file|nio\\.channels)\\.|java\\.util\\.concurrent|org\\.slf4j"
                     + "|synchronized|volatile|identityHashCode|IdentityHashMap|\\.hashCode\\(\\)");
-    /** Their order of iteration is nobody's promise; only {@code contains} and the like are allowed, on a HashSet of longs. */
+    /**
+     * Collections with an unspecified iteration order. Only a {@code HashSet} of longs is allowed, for {@code contains}
+     * and similar calls.
+     */
     private static final Pattern UNORDERED = Pattern.compile("new HashMap|Set\\.of\\(|Map\\.of\\(");
 
     @Test

@@ -143,7 +143,7 @@ class RaftLogTest {
             long from = shared.length == 0 ? 1 : shared[shared.length - 1];
             RaftLog leader = log(join(shared, terms(random, random.nextInt(20), from + 1)));
             RaftLog follower = log(join(shared, terms(random, random.nextInt(20), from + 7)));
-            // Which of two branches has which term decides nothing here, as long as they differ from the fork on.
+            // It does not matter which of the two logs has the higher terms, as long as they differ from the fork on.
             LogPosition previous = leader.last();
             int steps = 0;
             while (!follower.contains(previous)) {

@@ -11,7 +11,7 @@ import dev.huck.raft.core.message.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Dissertation §6.4: linearizable reads. */
+/** Tests linearizable reads on the leader (dissertation §6.4). */
 class ReadsTest {
 
     @Test
@@ -31,7 +31,7 @@ class ReadsTest {
     void aLeaderThatWasReplacedUnawaresConfirmsNoRead() {
         CoreCluster cluster = CoreCluster.of(3).start();
         Host old = cluster.elect();
-        cluster.frozen.add(old.id); // Else its own clock would tell it.
+        cluster.frozen.add(old.id); // Freeze the old leader, or its own timer would make it step down.
         cluster.cutOff.add(old.id);
         cluster.elect();
         cluster.cutOff.clear();

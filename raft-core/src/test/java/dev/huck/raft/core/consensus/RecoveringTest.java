@@ -30,7 +30,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A node that may have forgotten what it acknowledged (the contract of durability MEDIUM and LOW). */
+/** Tests a node that may have lost entries that it acknowledged, as can happen at durability MEDIUM and LOW. */
 class RecoveringTest {
     private final CoreCluster cluster = CoreCluster.of(3).start();
 
@@ -48,7 +48,7 @@ class RecoveringTest {
                 .orElseThrow();
     }
 
-    /** Three entries on all three, of which a follower then forgets the last two. */
+    /** Commits three entries, then lets a follower lose power and the last two of them. Returns that follower. */
     private Host forgetful(Host leader) {
         for (String name : List.of("a", "b", "c")) {
             cluster.propose(leader, name);
@@ -63,7 +63,7 @@ class RecoveringTest {
     void whoMayHaveForgottenEntriesElectsNobodyWhoLacksThem() {
         Host leader = cluster.elect();
         cluster.cutOff.add(other(leader, follower(leader)).id);
-        Host victim = forgetful(leader); // What the leader has committed, only it holds now.
+        Host victim = forgetful(leader); // Now only the leader has all committed entries.
         Host behind = other(leader, victim);
         leader.crash();
         cluster.cutOff.clear();
@@ -96,7 +96,7 @@ class RecoveringTest {
         Host victim = forgetful(leader);
         long committed = leader.up().commitIndex();
         cluster.cutOff.add(other(leader, victim).id);
-        cluster.drop = message -> message instanceof CatchUp; // It never gets to end its recovery.
+        cluster.drop = message -> message instanceof CatchUp; // Without the recovery target, the node never finishes its recovery.
         victim.start();
         cluster.propose(leader, "d");
         cluster.run(500);
@@ -247,18 +247,21 @@ class RecoveringTest {
         assertTrue(cluster.elect() != null && leader != null);
     }
 
-    /** What one voter of five says of itself in a round of questions: its run, and whether it is recovering. */
+    /** One voter's scripted reply to a recovery query: its run id, and whether it is recovering. */
     private record Word(long run, boolean recovering, LogPosition last, @Nullable Configuration configuration) {
         Word(long run, boolean recovering) {
             this(run, recovering, new LogPosition(1, 1), null);
         }
     }
 
-    /** Of five voters one lost power and hears nobody but what the test says for the others; null says nothing. */
+    /**
+     * One of five voters, which has lost power and receives only the query replies that the test scripts; a null reply
+     * is not sent.
+     */
     private static final class Asker {
         final CoreCluster five = CoreCluster.of(5);
         final Host host = five.host(1);
-        /** Nonces of the rounds of questions until it did without a leader. */
+        /** The nonces of the query rounds that the node sent before it accepted the data loss. */
         final List<Long> rounds = new ArrayList<>();
 
         Asker(BiFunction<Long, Integer, @Nullable Word> others) {
@@ -309,7 +312,8 @@ class RecoveringTest {
 
     @Test
     void whatOnlyARemovedNodeHasKeepsNobodyFromLeading() {
-        // The others are removed in one step. Only the node that made them go has that entry, and it lost power, too.
+        // All voters but one are removed in one change. Only the node that proposed the change has that entry, and that
+        // node lost power too.
         Configuration all = CoreCluster.of(5).start().host(1).up().configuration();
         Member left = all.member(2);
         Configuration newest = new Configuration(9, List.of(left), all.settings(), all.machine());
@@ -343,7 +347,8 @@ class RecoveringTest {
 
     @Test
     void voterAfterVoterThatLostPowerIsNoRack() {
-        // Two of five are recovering at a time, never three: a third of them only after the second has recovered.
+        // Two of five nodes are recovering at a time, never three: the third loses power only after the second has
+        // recovered.
         CoreCluster five = CoreCluster.of(5).start();
         Host leader = five.elect();
         List<Host> followers =
@@ -355,7 +360,7 @@ class RecoveringTest {
         Host second = followers.get(1);
         second.losePower(0);
         second.start();
-        // The leader is not heard by whoever asks.
+        // The querying node gets no sign that there is a leader.
         Predicate<Message> mute = message -> message instanceof QueryReply reply && reply.hearsLeader();
         five.drop = five.drop.or(mute);
         five.run(3_000);
@@ -428,7 +433,8 @@ class RecoveringTest {
 
     @Test
     void aConfigurationThatOnlyOthersHoldMayNeedTheVotesOfThoseWhoForgot() {
-        // Of five, 4 and 5 lost power; then 1 to 3 appended that 1 leaves: of the four that stay, half have forgotten.
+        // Of five nodes, 4 and 5 lost power; then 1 to 3 appended the removal of node 1, so half of the four remaining
+        // voters are recovering.
         CoreCluster five = CoreCluster.of(5);
         List<Member> members = new ArrayList<>();
         members.add(CoreCluster.member(1, Part.OUTGOING));
@@ -449,7 +455,10 @@ class RecoveringTest {
         assertEquals(Loss.NONE, five.host(5).up().loss());
     }
 
-    /** A follower that recovers, gets nothing from the leader but hearing it, and so does not end. */
+    /**
+     * Returns a recovering follower that is in contact with the leader but never gets its recovery target, and so stays
+     * recovering.
+     */
     private Host stuckRecovering(Host leader) {
         Host victim = forgetful(leader);
         victim.start();
@@ -509,7 +518,7 @@ class RecoveringTest {
         Host newcomer = cluster.add(4);
         newcomer.hardState = new HardState(0, 0);
         newcomer.start();
-        // The victim and the newcomer would be left: both are needed.
+        // Only the recovering node and the new member would remain, so a quorum needs both.
         leader.step(new Event.ChangeMembers(
                 1,
                 Change.of(

@@ -10,7 +10,7 @@ import dev.huck.raft.core.message.Message.ReadIndexRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Dissertation §6.4: linearizable reads on nodes that do not lead. */
+/** Tests linearizable reads on nodes that are not the leader (dissertation §6.4). */
 class RemoteReadsTest {
     private final CoreCluster cluster = CoreCluster.of(3).start();
     private final Host leader = cluster.elect();
@@ -50,11 +50,11 @@ class RemoteReadsTest {
     void aLeaderConfirmsOnlyByARoundThatLeftAfterTheRequestArrived() {
         follower.step(new Event.Read(1, true));
         ReadIndexRequest request = (ReadIndexRequest) cluster.network.removeFirst();
-        cluster.run(300); // many rounds, all before it
+        cluster.run(300); // many heartbeat rounds, all before the request arrives
         cluster.cutOff.addAll(cluster.hosts.keySet());
         leader.step(new Event.Received(request));
         assertTrue(cluster.network.stream().noneMatch(ReadIndexReply.class::isInstance));
-        assertTrue(ready().size() <= 1); // the one that was asked for again
+        assertTrue(ready().size() <= 1); // at most the read whose request the follower repeated
     }
 
     @Test

@@ -15,7 +15,10 @@ import dev.huck.raft.core.message.Message;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A node leaves and comes back, with its disk or with an empty one, and restarts in between (redisraft#48). */
+/**
+ * Tests a node that is removed and added again, with its old disk or an empty one, and restarts in between
+ * (redisraft#48).
+ */
 class RemoveReaddNodeTest {
 
     private static void change(Host leader, Change.Step step) {
@@ -80,7 +83,7 @@ class RemoveReaddNodeTest {
         cluster.run(2_000);
         assertTrue(leader.up().configuration().isVoter(33));
         assertEquals(List.of("a"), fresh.commands());
-        // What the late store would say now is a stranger's word.
+        // A message from the removed store id is ignored, like one from any non-member.
         long commit = leader.up().commitIndex();
         leader.step(new Event.Received(
                 new Message.VoteReply(3, leader.id, leader.up().term(), true)));

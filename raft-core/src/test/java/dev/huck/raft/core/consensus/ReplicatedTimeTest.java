@@ -9,17 +9,20 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What expires goes by the stamps of entries: they get on as time does, whoever leads and whatever the clocks show. */
+/**
+ * Tests that the timestamps of entries, on which expiry depends, advance with real time, whichever node leads and
+ * whatever its wall clock shows.
+ */
 class ReplicatedTimeTest {
     private static final long SECOND = 1000 * CoreCluster.MILLIS;
     private static final long HOUR = 3600 * SECOND;
-    /** What the right clocks are ahead of the monotonic ones. */
+    /** The offset of a correct wall clock from the monotonic clock. */
     private static final long EPOCH = 1_700_000_000 * SECOND;
 
     private final CoreCluster cluster = CoreCluster.of(3).start();
     private Host leader = cluster.elect();
 
-    /** Proposes a command; says when that was by the log. */
+    /** Proposes a command with a wall clock that is off by the given amount, and returns the entry's timestamp. */
     private long stamped(long wrong) {
         leader.step(new Event.Propose(1, List.of(Command.of("a")), cluster.now + EPOCH + wrong, 1));
         long stamp = leader.up().lastStamp();
@@ -43,7 +46,7 @@ class ReplicatedTimeTest {
     void aLeaderWhoseClockIsAnHourBehindGoesOnFromTheLastStampAtThePaceOfItsMonotonicClock() {
         long before = stamped(0);
         long at = cluster.now;
-        cluster.run(30_000); // Nothing is written meanwhile, and the others know how long that was.
+        cluster.run(30_000); // Nothing is written meanwhile, but the followers' monotonic clocks measure the elapsed time.
         leadElsewhere();
         assertEquals(before + cluster.now - at, stamped(-HOUR));
         cluster.run(10_000);
@@ -93,7 +96,7 @@ class ReplicatedTimeTest {
         long opened = leader.up().lastStamp();
         assertTrue(opened > before && opened < before + SECOND, () -> "from " + before + " to " + opened);
         one.now += 10 * SECOND;
-        one.propose(leader, "b"); // Its wall clock shows thirteen seconds since the epoch.
+        one.propose(leader, "b"); // The node's wall clock shows only thirteen seconds since the epoch.
         assertEquals(opened + 10 * SECOND, leader.up().lastStamp());
     }
 }

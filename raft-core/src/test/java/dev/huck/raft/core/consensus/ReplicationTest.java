@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Raft §5: elections, replication, commitment. */
+/** Tests elections, log replication and commitment (Raft §5). */
 class ReplicationTest {
 
     @Test
@@ -42,7 +42,7 @@ class ReplicationTest {
         assertEquals(Role.LEADER, cluster.host(1).up().role());
     }
 
-    /** A follower's reads and subscribers wait for that. */
+    /** A follower's reads and subscribers have to wait until the follower learns of the commit. */
     @Test
     void followersHearOfACommitBeforeTheNextHeartbeatIsDue() {
         CoreCluster cluster = CoreCluster.of(3).start();
@@ -128,10 +128,10 @@ class ReplicationTest {
 
     @Test
     void anEntryOfAnEarlierTermIsNotCommittedByCounting() {
-        // Raft figure 8: what an old term left behind commits only together with an entry of the present term.
+        // Raft figure 8: an entry of an earlier term commits only together with an entry of the current term.
         CoreCluster cluster = CoreCluster.of(3);
         cluster.limits =
-                new Limits(1, 64 << 10, 64, 1 << 20, 1 << 20, 1 << 20, Long.MAX_VALUE, 0, 1024); // An entry a message.
+                new Limits(1, 64 << 10, 64, 1 << 20, 1 << 20, 1 << 20, Long.MAX_VALUE, 0, 1024); // With this limit, each append message carries one entry.
         Host first = cluster.start().elect();
         Host holder = cluster.host(first.id % 3 + 1);
         Host third = cluster.host(holder.id % 3 + 1);
@@ -143,7 +143,7 @@ class ReplicationTest {
         assertEquals(first.up().last(), old);
         assertTrue(third.up().last().index() < old.index());
         first.crash();
-        // The holder's own entry reaches nobody; the old one does, and is on the disks of two of three.
+        // The new leader's own entry reaches no other node; the old entry does, and is then on two of three disks.
         cluster.drop = message -> message instanceof Message.Append append
                 && append.entries().stream().anyMatch(entry -> entry.term() == append.term());
         assertEquals(holder, cluster.elect());
@@ -236,7 +236,7 @@ class ReplicationTest {
                 leader.step(new Event.Received(way.removeFirst()));
             }
         }
-        assertEquals(Role.LEADER, leader.up().role(), "each of them was news");
+        assertEquals(Role.LEADER, leader.up().role(), "each reply answered a new round");
         cluster.run(300);
         assertFalse(
                 leader.up().role() == Role.LEADER,
@@ -253,7 +253,7 @@ class ReplicationTest {
         for (int i = 0; i < 60; i++) {
             cluster.run(100);
             firstRound = i == 0 ? way.getLast().round() : firstRound;
-            int late = Math.min(i / 3, 12); // hundreds of milliseconds
+            int late = Math.min(i / 3, 12); // the delay, in hundreds of milliseconds
             while (!way.isEmpty() && way.getFirst().round() <= firstRound + i - late) {
                 leader.step(new Event.Received(way.removeFirst()));
             }
@@ -344,7 +344,8 @@ class ReplicationTest {
 
     @Test
     void whoHasTheBetterLogLearnsTheLaterTermFromARefusalAndIsElected() {
-        // etcd#8243: one has more of the log and the other the later term, so neither is granted a pre-vote at first.
+        // etcd#8243: one node has the longer log and the other the later term, so neither is granted a pre-vote at
+        // first.
         CoreCluster cluster = CoreCluster.of(3);
         Host better = cluster.host(1);
         better.disk.add(new LogEntry(2, 1, Entries.noop(0)));
@@ -401,7 +402,7 @@ class ReplicationTest {
         Host leader = cluster.elect();
         long lagging = leader.id == 1 ? 2 : 1;
         cluster.cutOff.add(lagging);
-        cluster.run(2000); // until it counts as one that does not answer
+        cluster.run(2000); // until the leader counts the node as unresponsive
         for (int i = 0; i < 2000; i++) {
             cluster.propose(leader, "x" + i);
             cluster.settle();
@@ -443,7 +444,8 @@ class ReplicationTest {
         Host ahead = cluster.host(leader.id == 1 ? 2 : 1);
         long committed = ahead.up().commitIndex();
         long later = ahead.up().term() + 1;
-        // As after a power cut of the two others below durability high, while this one, a learner say, goes on.
+        // This can happen below durability HIGH, when the two other nodes lose power while this one, such as a learner,
+        // keeps running.
         LogPosition before = new LogPosition(committed - 1, leader.up().term());
         LogEntry other = new LogEntry(committed, later, Entries.noop(cluster.now));
         Raft.CommittedEntriesLost stops = assertThrows(
@@ -462,7 +464,7 @@ class ReplicationTest {
         CoreCluster cluster = CoreCluster.of(3).start();
         Host leader = cluster.elect();
         long far = leader.id == 1 ? 2 : 1;
-        // What carries entries takes a second each, one after the other; the rest arrives at once.
+        // Messages with entries take a second each, one after the other; all other messages arrive at once.
         ArrayDeque<Message.Append> way = new ArrayDeque<>();
         long[] entriesSent = {0};
         cluster.drop = message -> {
@@ -490,7 +492,9 @@ class ReplicationTest {
         assertTrue(entriesSent[0] < 3L * proposed, entriesSent[0] + " entries sent for " + proposed);
     }
 
-    /** A peer loses what does not fit beside what waits there, and the leader would notice that late. */
+    /**
+     * A peer drops an oversized message while other messages are queued there, and the leader would notice that late.
+     */
     @Test
     void whatIsLargerThanAWindowLeavesOnceNothingElseIsUnderWay() {
         CoreCluster cluster = CoreCluster.of(3).start();
@@ -504,7 +508,7 @@ class ReplicationTest {
                 .map(Message::to)
                 .toList();
         assertEquals(2, sent.size(), "only the first command is under way, to each of the others");
-        cluster.run(200); // Nothing is taken for lost so soon.
+        cluster.run(200); // This is too soon for any message to be treated as lost and resent.
         cluster.hosts.values().forEach(host -> assertEquals(commands, host.commands()));
     }
 
@@ -575,7 +579,8 @@ class ReplicationTest {
         voter.step(new Event.Received(new Message.PreVoteReply(third, voter.id, next, false, LogPosition.START)));
         assertEquals(next, voter.up().term());
         cluster.network.clear();
-        // Sent by a candidate of that term, and delayed until this voter has promised anew.
+        // A candidate of that term sent this request, and it was delayed until after this voter heard from the leader
+        // again.
         Message.RequestVote late =
                 new Message.RequestVote(third, voter.id, next, voter.up().last(), false);
         voter.step(new Event.Received(late));
@@ -626,7 +631,7 @@ class ReplicationTest {
         assertFalse(leader.up().role() == Role.LEADER);
     }
 
-    /** What a newcomer writes meanwhile, such as the term, is no sign that the logs match. */
+    /** A write that the new member completes meanwhile, such as that of the term, does not show that the logs match. */
     @Test
     void aNewcomerWhoseRefusalIsLostIsBroughtUpToDateAllTheSame() {
         CoreCluster cluster = CoreCluster.of(3).start();

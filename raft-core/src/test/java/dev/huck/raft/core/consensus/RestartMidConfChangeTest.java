@@ -15,8 +15,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Nodes stop and start again after any number of messages of a change of membership (redisraft#30): what was committed is
- * there, and the change is carried out or not, but never half.
+ * Tests nodes that restart after any number of messages of a membership change (redisraft#30): committed entries
+ * survive, and the change is carried out completely or not at all.
  */
 class RestartMidConfChangeTest {
     private static final int STEPS = 80;

@@ -11,12 +11,14 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A peer that was away so long that it is sent a snapshot, while the others go on writing and taking snapshots. */
+/**
+ * Tests a peer that was away so long that it needs a snapshot, while the other nodes keep writing and taking snapshots.
+ */
 class ReturningPeerTest {
     private final CoreCluster cluster = CoreCluster.of(3);
     private Host leader;
     private Host behind;
-    /** The snapshot that it is sent. */
+    /** The snapshot that the lagging peer is sent. */
     private LogPosition sent;
 
     @BeforeEach
@@ -27,7 +29,7 @@ class ReturningPeerTest {
         leader = cluster.elect();
         behind = cluster.host(leader.id == 1 ? 2 : 1);
         cluster.cutOff.add(behind.id);
-        cluster.run(2000); // until it counts as one that does not answer
+        cluster.run(2000); // until the leader counts the node as unresponsive
         saveSnapshot();
         sent = saveSnapshot();
         assertTrue(leader.up().base().index() > 1);
@@ -47,14 +49,14 @@ class ReturningPeerTest {
         return leader.seen(Effect.ReadChunk.class);
     }
 
-    /** It is back, and the first piece of the snapshot is on its way. */
+    /** Reconnects the lagging peer and sends it the first chunk of the snapshot. */
     private void beginTransfer() {
         cluster.cutOff.clear();
         cluster.run(2000);
         chunk(3);
     }
 
-    /** Hands the leader a piece of {@link #sent}, at the place where it asked last. */
+    /** Gives the leader a chunk of {@link #sent}, at the offset that it requested last. */
     private void chunk(long total) {
         Effect.ReadChunk read = reads().get(reads().size() - 1);
         leader.step(new Event.ChunkRead(read.peer(), read.stream(), sent, total, read.offset(), new byte[] {1, 2, 3}));
@@ -86,7 +88,8 @@ class ReturningPeerTest {
         beginTransfer();
         saveSnapshot();
         saveSnapshot();
-        // From here on entries reach it slowly, and the others are faster with their next snapshot.
+        // From here on entries reach the peer slowly, and the leader takes its next snapshot before the peer has caught
+        // up.
         cluster.drop = message -> message instanceof Message.Append append
                 && append.to() == behind.id
                 && append.previous().index() > sent.index() + 50;
@@ -109,8 +112,8 @@ class ReturningPeerTest {
         beginTransfer();
         int answers = reads().size();
         for (int i = 0; i < 1300; i++) {
-            cluster.run(100); // sooner than the leader would begin anew
-            behind.step(new Event.ChunkStored(sent, i % 2 == 0 ? 3 : 0, null, 0)); // its disk is full now and again
+            cluster.run(100); // sooner than the leader would restart the transfer
+            behind.step(new Event.ChunkStored(sent, i % 2 == 0 ? 3 : 0, null, 0)); // the peer's disk is full now and then, so the transfer starts over
             cluster.settle();
             chunk(1000);
         }
@@ -145,7 +148,7 @@ class ReturningPeerTest {
                 chunk(3);
             }
         }
-        assertTrue(reads().size() <= 3, reads().size() + " pieces read for nobody");
+        assertTrue(reads().size() <= 3, reads().size() + " chunks read for an unresponsive peer");
         LogPosition newest = saveSnapshot();
         cluster.cutOff.clear();
         cluster.run(2000);
@@ -159,7 +162,7 @@ class ReturningPeerTest {
         endTransfer();
         long base = behind.up().base().index();
         assertEquals(sent.index(), base);
-        behind.step(new Event.MachineRestarted(0, 0)); // begun before it was told of the snapshot
+        behind.step(new Event.MachineRestarted(0, 0)); // a rebuild that began before the state machine was asked to restore the snapshot
         behind.step(new Event.MachineRestarted(base, base));
         cluster.run(1000);
         assertEquals(leader.up().last().index(), behind.up().appliedIndex());

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who sends a snapshot to a peer when leaders leave that to others. */
+/** Tests which member sends a snapshot to a lagging peer when the leader delegates snapshot transfers. */
 class SnapshotSourceTest {
     private static final long LEARNER = 9;
 
@@ -23,7 +23,7 @@ class SnapshotSourceTest {
     private Host learner;
     private Host voter;
     private Host behind;
-    /** What the snapshots cover: behind the first entry of the leader's log. */
+    /** The last entry that the snapshots cover, which is after the first entry of the leader's log. */
     private LogPosition covered;
 
     @BeforeEach
@@ -39,7 +39,7 @@ class SnapshotSourceTest {
         behind = cluster.host(leader.id == 1 ? 2 : 1);
         voter = cluster.host(6 - leader.id - behind.id);
         cluster.cutOff.add(behind.id);
-        cluster.run(2000); // until it counts as one that does not answer
+        cluster.run(2000); // until the leader counts the node as unresponsive
         saveSnapshot();
         saveSnapshot();
         assertTrue(leader.up().base().index() > 1);
@@ -59,7 +59,7 @@ class SnapshotSourceTest {
         return host.seen(Effect.ReadChunk.class);
     }
 
-    /** A host has read what it was asked for last. */
+    /** Completes the last snapshot chunk read that a node has requested. */
     private void read(Host host, LogPosition position, long total) {
         Effect.ReadChunk last = reads(host).get(reads(host).size() - 1);
         byte[] bytes = new byte[total == 0 ? 0 : 3];
@@ -78,7 +78,7 @@ class SnapshotSourceTest {
         assertEquals(leader.up().last(), behind.up().last());
         assertEquals(List.of(), reads(leader));
         assertEquals(List.of(), reads(voter));
-        assertEquals(leader.id, behind.up().leader(), "who sends a piece does not lead");
+        assertEquals(leader.id, behind.up().leader(), "the sender of a chunk is not taken for the leader");
     }
 
     @Test
@@ -118,7 +118,7 @@ class SnapshotSourceTest {
         cluster.run(700);
         assertFalse(reads(learner).isEmpty());
         learner.crash();
-        cluster.run(2000); // the longest election timeout, and an attempt
+        cluster.run(2000); // the maximum election timeout, plus one retry
         assertFalse(reads(voter).isEmpty());
         read(voter, covered, 3);
         cluster.settle();
@@ -190,7 +190,7 @@ class SnapshotSourceTest {
 
     @Test
     void oneReadForEachPeerIsUnderWayHoweverOftenItIsAskedFor() {
-        cluster.run(2000); // several times the leader's patience
+        cluster.run(2000); // several times the leader's reply timeout
         assertEquals(1, reads(learner).size());
     }
 

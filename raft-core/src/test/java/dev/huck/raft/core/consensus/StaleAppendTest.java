@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Messages about entries that the log no longer has, as they were compacted since (redisraft#42). */
+/** Tests delayed messages about entries that have since been compacted from the log (redisraft#42). */
 class StaleAppendTest {
 
     private final List<Message> sent = new ArrayList<>();
     private final CoreCluster cluster = CoreCluster.of(3);
 
-    /** A leader of which all entries but the last few are compacted, here and at the followers. */
+    /** Returns a leader after all entries but the last few have been compacted, on the leader and on the followers. */
     private Host compacted() {
         cluster.start();
         cluster.drop = message -> {

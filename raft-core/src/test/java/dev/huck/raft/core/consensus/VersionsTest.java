@@ -17,18 +17,18 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Members that understand different versions of the protocol and of the machine's commands. */
+/** Tests clusters whose members support different versions of the protocol and of the state machine's commands. */
 class VersionsTest {
     private static final Versions OLD = Versions.of(1, VersionRange.ONE);
     private static final Versions NEW = Versions.of(0, new VersionRange(1, 2));
 
-    /** Says of a member what it understands, to whoever leads. */
+    /** Reports a member's supported versions to the current leader. */
     private static void says(CoreCluster cluster, long id, Versions versions) {
         cluster.elect().step(new Event.ChangeMembers(9, Change.of(new Change.Update(id, "host:" + id, versions))));
         cluster.run(500);
     }
 
-    /** What leaders send while a second passes. */
+    /** Returns the append messages that are sent during the next second. */
     private static List<Message.Append> appends(CoreCluster cluster) {
         List<Message.Append> sent = new ArrayList<>();
         cluster.drop = message -> {
@@ -93,7 +93,7 @@ class VersionsTest {
     void aMajorityThatIsSetBackAtOnceIsStillLed() {
         CoreCluster cluster = CoreCluster.of(3).start();
         Host leader = cluster.elect();
-        // Nobody but the leader can read version 2, and the configuration says that all do.
+        // Only the leader can read protocol version 2, although the configuration says that all members can.
         cluster.drop = message -> message instanceof Message.Append append && append.applied() != null;
         cluster.run(3_000);
         for (long id = 1; id <= 3; id++) {

@@ -58,7 +58,7 @@ final class CompressionTest {
         }
     }
 
-    /** Some bits of a zlib stream mean nothing. */
+    /** Whether a damaged entry is rejected or decodes to the original; some bits of a zlib stream have no effect. */
     private static boolean isRefusedOr(byte[] plain, byte[] damaged) {
         try {
             return Arrays.equals(plain, Entries.commands(5, 7, Entries.commands(damaged)));

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Who only looks at a directory. */
-@SuppressWarnings("try") // open is enough for some
+/** Tests the lock on a node's directory, mainly as taken by tools that only read the directory. */
+@SuppressWarnings("try") // some resources only need to be open, and are not used
 class DirectoryLockTest {
     @TempDir
     private Path folder;
@@ -95,7 +95,7 @@ class DirectoryLockTest {
         assertEquals(Holder.self(), Holder.parse(Holder.self().text()));
     }
 
-    /** How many locks another process gets that wants what a node wants. */
+    /** Lets another process try to take a node's exclusive lock; returns 1 if it succeeds, else 0. */
     private int tryLock() throws IOException {
         Path source = folder.resolveSibling(folder.getFileName() + "-Other.java");
         Files.writeString(

@@ -24,12 +24,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/** A node whose heap fills up refuses what would take more of it, before there is none. */
+/** Tests that a node whose heap fills up refuses commands that need more memory, before the heap is exhausted. */
 class HeapWatchTest {
     private static final long SECOND = 1_000_000_000L;
     private static final Result OK = new Result.Simple("OK");
 
-    /** A hundred bytes. */
+    /** A fake heap of a hundred bytes. */
     private final class SmallHeap implements Heap {
         private volatile long garbage;
         private volatile long alive;
@@ -78,7 +78,7 @@ class HeapWatchTest {
         assertEquals(1, heap.collections);
         heap.garbage = 50;
         assertFalse(isFull());
-        assertEquals(1, heap.collections, "there is room without one");
+        assertEquals(1, heap.collections, "no collection is needed while usage is low");
     }
 
     @Test
@@ -120,7 +120,7 @@ class HeapWatchTest {
         assertTrue(heap.collections <= 3, () -> heap.collections + " in a minute");
     }
 
-    /** Keeps nothing; what its commands are called is what matters. */
+    /** A state machine without state; only the names and flags of its commands matter. */
     private static final class Shelf implements Machine {
         private final CommandTable table;
 
@@ -170,7 +170,7 @@ class HeapWatchTest {
     private static void await(BooleanSupplier condition) throws InterruptedException {
         long deadline = System.nanoTime() + 20 * SECOND;
         while (!condition.getAsBoolean()) {
-            assertTrue(System.nanoTime() < deadline, "it never came to that");
+            assertTrue(System.nanoTime() < deadline, "the condition was not met in time");
             Thread.sleep(5);
         }
     }
@@ -222,7 +222,10 @@ class HeapWatchTest {
         }
     }
 
-    /** There an error that is none of the node's own would be taken for the command's result, and its number for used. */
+    /**
+     * In a session, the client would take any error other than the node's own as the command's result, and its sequence
+     * number as used.
+     */
     @Test
     void inASessionItIsToBeTriedAgain() throws Exception {
         try (RaftNode node = open(true)) {

@@ -9,17 +9,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The system's locks of files, and classes that are there twice. */
+/** Helpers that count the operating system's file locks, and load a second copy of a class. */
 final class Locks {
     static final Path SYSTEMS = Path.of("/proc/locks");
 
     private Locks() {}
 
-    /** How many locks there are on a file, whoever has them. */
+    /** Returns the number of locks that any process holds on a file. */
     static long on(Path file) throws IOException {
         String inode = ":" + Files.getAttribute(file, "unix:ino") + " ";
         try (Stream<String> locks = Files.lines(SYSTEMS)) {
-            // If another process takes a lock between two reads of the list, a line comes again under a new number.
+            // If another process takes a lock between two reads of the list, a line is repeated under a new number.
             return locks.filter(lock -> lock.contains(inode))
                     .map(lock -> lock.substring(lock.indexOf(':')))
                     .distinct()
@@ -27,7 +27,7 @@ final class Locks {
         }
     }
 
-    /** Has the collector close the channels on files that nobody knows any more, which takes it some time. */
+    /** Runs the garbage collector until it has had time to close unreachable file channels. */
     static void collect() throws InterruptedException {
         for (int i = 0; i < 10; i++) {
             System.gc();
@@ -35,8 +35,8 @@ final class Locks {
         }
     }
 
-    /** The same class with all that it needs, by a loader of its own. */
-    @SuppressWarnings({"resource", "ClassLoader"}) // as long as the test runs
+    /** Loads the class again, with the classes that it needs, in a class loader of its own. */
+    @SuppressWarnings({"resource", "ClassLoader"}) // the class loader stays open as long as the test runs
     static Class<?> again(Class<?> type, Class<?>... needed) throws ReflectiveOperationException {
         List<URL> places = new ArrayList<>();
         places.add(place(type));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@SuppressWarnings("try") // open is enough for some
+@SuppressWarnings("try") // some resources only need to be open, and are not used
 class RealDiskTest {
     @TempDir
     private Path folder;
@@ -229,7 +229,7 @@ class RealDiskTest {
         }
     }
 
-    /** Another process that locks the directory as a node does, and waits. */
+    /** Starts another process that locks the directory as a node does, and waits. */
     private Process holder() throws IOException {
         Files.createDirectories(directory);
         Path source = folder.resolve("Holder.java");

@@ -50,7 +50,7 @@ class RealEnvironmentTest {
         }
     }
 
-    // Which log store.
+    // ---- choosing the log store
 
     @Test
     void storeThatIsOnDiskIsChosenWhateverIsNamed() throws IOException {
@@ -133,7 +133,7 @@ class RealEnvironmentTest {
         return assertThrows(StartFailed.class, () -> choose(named, all)).getMessage();
     }
 
-    // The rest of the world.
+    // ---- clocks, randomness, threads and closing
 
     @Test
     void namedLogStoreIsOpened() throws IOException {

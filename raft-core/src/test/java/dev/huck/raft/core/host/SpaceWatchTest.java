@@ -27,12 +27,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A node says when its disk fills, before it is full. */
+/** Tests that a node warns when its disk is filling up, before the disk is full. */
 class SpaceWatchTest {
     private static final long MIB = 1 << 20;
     private static final long GIB = 1 << 30;
 
-    /** A world with a disk of so much space. */
+    /** A test environment that reports the disk space that the test sets. */
     private static final class Disked extends NodeWorld {
         volatile Space space = new Space(0, 100 * GIB, 200 * GIB);
 
@@ -46,7 +46,7 @@ class SpaceWatchTest {
         }
     }
 
-    /** Runs what it is given when the test says so. */
+    /** An event thread that only queues its tasks, so that the test can run them one by one. */
     private static final class Turns implements Stage {
         final Queue<Runnable> tasks = new ArrayDeque<>();
 

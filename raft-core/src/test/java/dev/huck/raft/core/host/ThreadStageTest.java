@@ -63,7 +63,7 @@ class ThreadStageTest {
         assertEquals(Collections.nCopies(senders, all), onStage(() -> List.copyOf(seen)));
     }
 
-    /** Ping-pong between two stages: a wake-up that got lost would hang it. */
+    /** Two threads pass a task back and forth; a lost wake-up would hang the test. */
     @Test
     void sleepingStageIsWokenByEveryTask() throws InterruptedException {
         ThreadStage other = new ThreadStage("another-stage", failures::add);
@@ -86,7 +86,7 @@ class ThreadStageTest {
         List<String> order = new ArrayList<>();
         CompletableFuture<Void> last = new CompletableFuture<>();
         stage.execute(() -> {
-            // Each delay counts from its own call, so only a very long one is sure to be overtaken.
+            // Each delay counts from its own call, so only a very long delay is sure to be overtaken by later timers.
             stage.schedule(TimeUnit.HOURS.toNanos(1), () -> order.add("overtaken"));
             stage.schedule(0, () -> order.add("first"));
             stage.schedule(20_000_000, () -> order.add("second"));
@@ -126,7 +126,7 @@ class ThreadStageTest {
         AtomicInteger runs = new AtomicInteger();
         CompletableFuture<Void> later = new CompletableFuture<>();
         CountDownLatch cancelled = new CountDownLatch(1);
-        stage.execute(() -> awaitQuietly(cancelled)); // However late this thread gets to cancel it.
+        stage.execute(() -> awaitQuietly(cancelled)); // Block the event thread, so that the timer can't fire before the test cancels it.
         Stage.Timer timer = stage.schedule(20_000_000, runs::incrementAndGet);
         stage.schedule(40_000_000, () -> later.complete(null));
         timer.cancel();
@@ -222,7 +222,7 @@ class ThreadStageTest {
         assertFalse(onStage(() -> Thread.currentThread().isInterrupted()));
     }
 
-    /** Without a limit of time: it does not look again and again. */
+    /** The idle thread parks without a timeout, so it does not poll. */
     @Test
     void idleStageSleepsUntilItIsWoken() {
         Thread thread = thread();
@@ -244,7 +244,7 @@ class ThreadStageTest {
         assertTrue(other.awaitEnd(LONG));
     }
 
-    /** The JVM, too, throws the same error again when it has no memory for another. */
+    /** The same error instance is thrown twice, as the JVM does when it has no memory for a new one. */
     @Test
     void handlerThatRunsOutOfMemoryIsCalledAgainBeforeTheNextTask() throws Exception {
         OutOfMemoryError planned = new OutOfMemoryError("as planned");

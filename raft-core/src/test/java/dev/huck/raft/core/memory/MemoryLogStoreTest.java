@@ -192,7 +192,7 @@ class MemoryLogStoreTest {
         assertEquals(null, wrong.get());
     }
 
-    /** From 50 on all entries of a view are of one term. */
+    /** Asserts that all entries from index 50 on that one read returns have the same term. */
     private void checkTermsGrowByIndex() {
         long[] term = new long[1];
         log.read(50, entry -> {

@@ -12,10 +12,13 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A log that is copied, and compared with its copy. */
+/** Tests copying a log, and comparing a log with its copy. */
 class LogPiecesTest {
 
-    /** Entries 4 to 9, of which one has a payload of its own: long ones, so that they are read in several pieces. */
+    /**
+     * Creates a log with entries 4 to 9, one of which has a different payload. The entries are long, so that they are
+     * read in several chunks.
+     */
     private static LogStore log(long another, int term) throws IOException {
         LogStore log = new MemoryLogStore();
         log.reset(new LogPosition(3, 1));

@@ -27,14 +27,14 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which backups a new node begins with. */
+/** Tests which backups a new node accepts for a restore. */
 class RestoreTest {
     @TempDir
     private Path folder;
 
     private final NodeWorld world = new NodeWorld(UnaryOperator.identity());
 
-    /** Its whole state is one number. */
+    /** A state machine whose whole state is one number. */
     private static final class Counter implements Machine {
         @Override
         public void command(Applier applier, Command command) {

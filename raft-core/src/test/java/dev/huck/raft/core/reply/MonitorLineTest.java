@@ -7,7 +7,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 class MonitorLineTest {
-    /** Programs read it. */
+    /** Programs parse the MONITOR output, so it must not depend on the locale. */
     @Test
     void isTheSameInAllLanguages() {
         Locale before = Locale.getDefault();

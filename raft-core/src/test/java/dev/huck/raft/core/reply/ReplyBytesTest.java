@@ -14,7 +14,7 @@ import javax.management.JMException;
 import javax.management.ObjectName;
 import org.junit.jupiter.api.Test;
 
-/** Replies on their way through another node. */
+/** Tests the encoding of replies that are sent to a client through another node. */
 final class ReplyBytesTest {
     private final ReplyBytes bytes = new ReplyBytes();
 

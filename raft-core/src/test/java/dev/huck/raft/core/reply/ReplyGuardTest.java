@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** Whatever application code writes, the client gets one reply. */
+/** Tests that the client gets exactly one reply, whatever the application code writes. */
 final class ReplyGuardTest {
     private static final String WRONG = "-ERR internal error in the reply (see the log of the node)";
     private final AtomicInteger closed = new AtomicInteger();
@@ -61,7 +61,10 @@ final class ReplyGuardTest {
                 }));
     }
 
-    /** The same reply: as a table writes it, and as the free form returns and then writes it. */
+    /**
+     * Asserts that a reply written by a command table and the same result returned in the free form have matching
+     * alternate hashes.
+     */
     private void assertSame(Consumer<Reply> written, Object returned, boolean heard) {
         guard.begin(null);
         written.accept(guard);
@@ -256,7 +259,7 @@ final class ReplyGuardTest {
                         .map(reply -> ReplyBytes.isError(reply, "NOREPLY"))
                         .toList());
 
-        guard.begin(full); // A session keeps what this one writes, so all nodes need the same.
+        guard.begin(full); // A session stores the reply that this guard writes, so the reply must be the same on all nodes and the error is not caught.
         assertThrows(OutOfMemoryError.class, () -> respond.accept(guard));
     }
 }

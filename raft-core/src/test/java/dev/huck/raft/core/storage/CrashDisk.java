@@ -12,8 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A disk in memory that can lose power at any change. What was forced survives; of the rest some: of a file any of its
- * sectors, of a folder its first changes up to some point. What a sync that failed was for is lost, and seen until then.
+ * A disk in memory that can lose power at any operation. Synced data survives. Of unsynced data, a random set of a
+ * file's sectors and a random prefix of a folder's changes survive. Folder changes whose sync failed stay visible, but
+ * are lost at the next power loss.
  */
 final class CrashDisk implements Disk {
     private static final int SECTOR = 512;
@@ -43,21 +44,21 @@ final class CrashDisk implements Disk {
         this.random = new SplittableRandom(seed);
     }
 
-    /** The power goes at the change with this number, counted from now and from 0. */
+    /** Makes the disk lose power at the operation with this number, counted from 0 from now on. */
     void losePowerAt(int change) {
         operations = 0;
         troubleAt = change;
         losesPower = true;
     }
 
-    /** The change with this number fails, counted from now and from 0; those after it do not. */
+    /** Makes the operation with this number fail, counted from 0 from now on; later operations succeed. */
     void failAt(int change) {
         operations = 0;
         troubleAt = change;
         losesPower = false;
     }
 
-    /** Whether what was announced has happened. */
+    /** Whether the scheduled failure or power loss has happened. */
     boolean hasFailed() {
         return operations > troubleAt;
     }
@@ -67,13 +68,13 @@ final class CrashDisk implements Disk {
         return openFiles;
     }
 
-    /** The disk after the power has come back. */
+    /** Returns the disk as it is found after a power loss. */
     CrashDisk afterPowerCut() {
         unforced.forEach((folder, changes) ->
                 changes.subList(0, random.nextInt(changes.size() + 1)).forEach(change -> change.apply(durableNames)));
         CrashDisk after = new CrashDisk(random.nextLong());
         durableNames.forEach((name, inode) -> {
-            // Without its folder's name nobody finds the file.
+            // A file is lost if the name of its folder was not durable.
             String folder = folder(name);
             if (!isFolder(name) && (folder.isEmpty() || durableNames.containsKey(folder + "/"))) {
                 after.put(name, survivor(inode));
@@ -82,7 +83,7 @@ final class CrashDisk implements Disk {
         return after;
     }
 
-    /** The disk after the process has died, and nothing else: all that was written is there, forced or not. */
+    /** Returns the disk after only the process was killed: all written data is still there, synced or not. */
     CrashDisk afterKill() {
         off = false;
         troubleAt = NEVER;
@@ -102,7 +103,7 @@ final class CrashDisk implements Disk {
         return survivor;
     }
 
-    /** Puts a durable file there. */
+    /** Creates a file that is already durable. */
     void put(String name, byte[] content) {
         Inode inode = new Inode();
         inode.content = content.clone();
@@ -173,7 +174,7 @@ final class CrashDisk implements Disk {
             step(() -> {});
         } catch (IOException e) {
             if (!losesPower) {
-                unforced.remove(folder); // No later sync brings them to the disk.
+                unforced.remove(folder); // No later sync makes these changes durable.
             }
             throw e;
         }
@@ -192,7 +193,10 @@ final class CrashDisk implements Disk {
         effect.run();
     }
 
-    /** Counts a change; when it is the one that does not return, its effect may or may not have come. */
+    /**
+     * Counts an operation and throws if it is the one scheduled to fail; after a power loss, its effect may or may not
+     * have happened.
+     */
     private void step(Runnable effect) throws IOException {
         if (off) {
             throw new IOException("the power is off");
@@ -214,7 +218,7 @@ final class CrashDisk implements Disk {
         return name.endsWith("/");
     }
 
-    /** A file stays the same under another name, and without any. */
+    /** An open file, which stays usable when it is renamed or deleted. */
     private final class OpenFile implements File {
         private final Inode inode;
         private boolean closed;
@@ -236,7 +240,7 @@ final class CrashDisk implements Disk {
             if (position >= inode.content.length) {
                 return -1;
             }
-            // Readers must live with less than they asked for.
+            // Return short reads at random, which callers must handle.
             int part = Math.min(1 + random.nextInt(length), inode.content.length - (int) position);
             System.arraycopy(inode.content, (int) position, bytes, offset, part);
             return part;

@@ -8,7 +8,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The power goes, or the process dies, at every change that a write makes, each time with other luck for the rest. */
+/**
+ * Tests a power loss or process kill at every disk operation of a write to the node file, each with many random choices
+ * of which unsynced data survives.
+ */
 class NodeFileCrashTest {
     private static final int LUCKS = 200;
 

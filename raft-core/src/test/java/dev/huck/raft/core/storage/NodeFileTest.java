@@ -229,7 +229,7 @@ class NodeFileTest {
         assertEquals("the file node has format 4; this version of Huck reads 3", message);
     }
 
-    /** A byte that moves here makes directories of older versions unreadable. */
+    /** Any change of this layout makes the directories of older versions unreadable. */
     @Test
     void layoutOfSlotIsPinned() {
         byte[] slot = new NodeSlot(7, FIRST.withSeen(Map.of())).encode();
@@ -243,7 +243,7 @@ class NodeFileTest {
                         + "0009" + "7ac3bc726963682d31" // node id
                         + "000e" + "3132372e302e302e313a37343831" // address
                         + "0006" + "612d626f6f74" // boot id
-                        + "00", // nobody seen
+                        + "00", // no incarnations of other nodes
                 HexFormat.of().formatHex(slot, 0, 115));
     }
 

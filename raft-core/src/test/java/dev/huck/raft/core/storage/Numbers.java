@@ -8,7 +8,9 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** A machine whose state is a run of numbers, as long as a test wants its snapshot to be. */
+/**
+ * A state machine whose state is a sequence of consecutive numbers, so that a test can choose the size of its snapshot.
+ */
 final class Numbers implements Machine {
     private long[] values = {};
 
@@ -23,7 +25,7 @@ final class Numbers implements Machine {
         return new Numbers();
     }
 
-    /** In words: the first number and how many follow it. */
+    /** Describes the state as the first number and how many numbers follow it. */
     @Override
     public String toString() {
         for (int i = 1; i < values.length; i++) {

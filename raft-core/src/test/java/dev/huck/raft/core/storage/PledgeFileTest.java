@@ -11,14 +11,14 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a node has promised is known after any end of it. */
+/** Tests that a node's bootstrap decision survives any crash or power loss. */
 class PledgeFileTest {
     private static final long STORE = 7;
     private static final int LUCKS = 20;
     private static final Pledge FIRST = Pledge.promise(5, "zürich at a:1");
     private static final Pledge SECOND = Pledge.promise(3, "b");
 
-    /** Whom it was given to; 0 for none. */
+    /** Returns the store id of the node that the stored decision waits for; 0 for none. */
     private static long promised(CrashDisk disk) throws IOException {
         Pledge found = new PledgeFile(disk, STORE).read();
         return found == null ? 0 : found.promisedTo();

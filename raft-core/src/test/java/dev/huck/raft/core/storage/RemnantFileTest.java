@@ -25,7 +25,7 @@ class RemnantFileTest {
         return new LogEntry(index, index < 1_000 ? 2 : 3, Entries.noop(index));
     }
 
-    /** All entries behind the cut but every tenth. */
+    /** Writes a salvaged tail with all entries after the truncation point except every tenth. */
     private static void write(Disk disk) throws IOException {
         try (RemnantFile.Writer writer = new RemnantFile.Writer(disk, BEFORE, LAST)) {
             for (long index = 5; index <= 2_000; index++) {

@@ -10,7 +10,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The power goes, or the process dies, at every change that a snapshot takes, each time with other luck for the rest. */
+/**
+ * Tests a power loss or process kill at every disk operation of saving or receiving a snapshot, each with many random
+ * choices of which unsynced data survives.
+ */
 class SnapshotCrashTest {
     private static final int LUCKS = 20;
     private static final int COUNT = 9_000; // a little more than a block

@@ -151,7 +151,8 @@ class SnapshotFilesTest {
             if (info != null) {
                 Numbers machine = new Numbers();
                 assertThrows(CorruptSnapshotException.class, () -> found.restore(info, machine::restore), "bit " + bit);
-                // The state is one block, so nothing of it may have come through; its end is a block of its own.
+                // The state fits into one block, so the state machine has read all or none of it; the end marker is a
+                // block of its own.
                 assertTrue(List.of("empty", "150+2").contains(machine.toString()), "bit " + bit + ": " + machine);
             }
         }
@@ -309,7 +310,7 @@ class SnapshotFilesTest {
     @Test
     void afterASetAsideCouldNotBeSyncedNoSnapshotIsBelieved() throws IOException {
         SnapshotInfo damaged = Snapshots.save(files, 150, 3);
-        int nameSync = 1; // behind the renaming
+        int nameSync = 1; // the operation after the rename
         disk.failAt(nameSync);
         assertThrows(IOException.class, () -> files.discardBad(damaged));
         assertThrows(IOException.class, () -> Snapshots.save(files, 160, 3));
@@ -331,7 +332,7 @@ class SnapshotFilesTest {
     @Test
     void startThatCanNotSyncTheNamesIsRefused() throws IOException {
         Snapshots.save(files, 150, 3);
-        int nameSync = 2; // behind the renaming there and back
+        int nameSync = 2; // the operation after the two renames
         disk.failAt(nameSync);
         assertThrows(IOException.class, () -> SnapshotFiles.open(disk, Snapshots.KEPT));
     }
@@ -344,7 +345,10 @@ class SnapshotFilesTest {
         assertEquals("150+2", Snapshots.restored(files, Snapshots.save(files, 150, 3)));
     }
 
-    /** The last of them: sync of the bytes, rename, sync of the folder's names, sync of the folder's own name. */
+    /**
+     * Returns the number of disk operations in a save. The last four are: sync of the content, rename, sync of the
+     * folder, sync of the folder's own name.
+     */
     private static int changesOfASave() throws IOException {
         for (int change = 0; ; change++) {
             CrashDisk counting = new CrashDisk(1);

@@ -33,7 +33,7 @@ class SnapshotTransferTest {
         whole = Snapshots.file(150, Snapshots.MANY);
     }
 
-    // Reading.
+    // ---- reading chunks to send
 
     @Test
     void withoutASnapshotThereIsNothingToSend() throws IOException {
@@ -104,7 +104,7 @@ class SnapshotTransferTest {
         assertThrows(CorruptSnapshotException.class, () -> files.read(AT, 99_999, PIECE));
     }
 
-    // Receiving.
+    // ---- receiving chunks
 
     @Test
     void receivedSnapshotIsRestored() throws IOException {
@@ -200,7 +200,10 @@ class SnapshotTransferTest {
         assertEquals(AT, receiveAll(AT, whole).published().position());
     }
 
-    /** Two leaders' files of one position may hold the same state in another order: half of each is neither. */
+    /**
+     * Two leaders' snapshots of the same position may hold the same state in a different order, so a mix of both is
+     * invalid.
+     */
     @Test
     void halvesOfTwoLeadersFilesMakeNoSnapshot() throws IOException {
         CrashDisk others = new CrashDisk(3);
@@ -209,7 +212,7 @@ class SnapshotTransferTest {
         byte[] otherFile = others.content(other.name());
         int block = 65536 + 8;
         byte[] mixed = whole.clone();
-        // From the second block on it is the other's; both are right in themselves.
+        // From the second block on, the bytes come from the other file; each file is valid on its own.
         int from = headerLength() + block;
         System.arraycopy(otherFile, from, mixed, from, mixed.length - from);
         assertEquals(new Received(0, null), receiveAll(AT, mixed));
@@ -305,7 +308,10 @@ class SnapshotTransferTest {
         assertEquals(whole.length, files.newest().length());
     }
 
-    /** The name of one that is received could not be synced: then one that is saved meanwhile is not believed either. */
+    /**
+     * If the name of a received snapshot can't be synced, a snapshot that is being saved meanwhile is not published
+     * either.
+     */
     @Test
     void whereNoLaterOneIsBelievedNoneIsThatWasBegunBefore() throws IOException {
         int refused = 0;

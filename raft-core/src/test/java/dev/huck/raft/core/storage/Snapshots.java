@@ -9,10 +9,10 @@ import dev.huck.raft.core.storage.SnapshotFiles.SnapshotInfo;
 import java.io.IOException;
 import java.util.List;
 
-/** What the tests of snapshot files have in common: at index i the state begins with the number i. */
+/** Shared helpers for the tests of snapshot files. The state in the snapshot at index i begins with the number i. */
 final class Snapshots {
     static final int KEPT = 2;
-    /** More than a block of the file. */
+    /** Enough numbers to fill more than one block of a snapshot file. */
     static final int MANY = 20_000;
 
     static final Configuration CONFIGURATION = new Configuration(
@@ -48,7 +48,7 @@ final class Snapshots {
         return files.all().stream().map(info -> info.position().index()).toList();
     }
 
-    /** The content of a file as another node would have made it. */
+    /** Returns the content of a snapshot file as another node would have written it. */
     static byte[] file(long index, int count) throws IOException {
         CrashDisk disk = new CrashDisk(index);
         try (SnapshotFiles files = SnapshotFiles.open(disk, KEPT)) {

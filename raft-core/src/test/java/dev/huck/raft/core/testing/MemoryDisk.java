@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 
-/** Files in memory, for several nodes of a test one after the other. Each file has one writer at a time. */
+/** A disk in memory, which several nodes of a test can use one after the other. Each file has one writer at a time. */
 public final class MemoryDisk implements Disk {
     private final Map<String, byte[]> files = new ConcurrentSkipListMap<>();
 
@@ -43,7 +43,7 @@ public final class MemoryDisk implements Disk {
     @Override
     public void forceFolder(String folder) {}
 
-    /** Damages the last file of a folder. */
+    /** Flips a bit in the file of a folder whose name sorts last. */
     public void damageLast(String folder) {
         byte[] bytes = files.get(list(folder).get(list(folder).size() - 1));
         bytes[bytes.length - 9] ^= 1;

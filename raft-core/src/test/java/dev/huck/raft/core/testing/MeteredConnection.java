@@ -2,12 +2,12 @@ package dev.huck.raft.core.testing;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-/** A client that reads nothing of what it is sent, and says what was written to it and all others but not yet flushed. */
+/** A fake client connection that discards its replies, and measures the bytes written but not yet flushed. */
 public class MeteredConnection extends TestConnection {
-    /** What waits for a flush, of all that share this. */
+    /** Counts the unflushed bytes of all connections that share this meter. */
     public static final class Meter {
         private long waiting;
-        /** The most at any time. */
+        /** The highest number of unflushed bytes at any time. */
         public long most;
 
         private void add(long bytes) {
@@ -38,7 +38,7 @@ public class MeteredConnection extends TestConnection {
 
         @Override
         public void rewind(int mark) {
-            assertTrue(mark <= text.length(), "taken back what has left");
+            assertTrue(mark <= text.length(), "rewound to before bytes that were already flushed");
             super.rewind(mark);
             look();
         }

@@ -38,7 +38,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 
-/** A whole node on real threads with its disk and its peers played by the test. */
+/** An environment for running a whole node on real threads, in which the test controls the disk and plays the peers. */
 public class NodeWorld implements Environment {
     public final MemoryDisk disk = new MemoryDisk();
     public final List<Envelope> sent = new CopyOnWriteArrayList<>();
@@ -47,11 +47,11 @@ public class NodeWorld implements Environment {
     private final AtomicLong seed = new AtomicLong(7);
     public volatile boolean transportClosed;
     public volatile String boot = "boot";
-    /** The logs that are opened next. */
+    /** The log stores that the next calls of {@code openLog} return. */
     public final Queue<Opening> logs = new ArrayDeque<>();
-    /** Where a start is cut short. */
+    /** Whether setting a damaged log aside fails, which interrupts a start at that point. */
     public boolean setAsideFails;
-    /** For each log that was set aside, what the node file said by then. */
+    /** For each log that was set aside, the data loss that the node file recorded at that time. */
     public final List<Loss> setAside = new ArrayList<>();
 
     /** Opens a log. */
@@ -59,7 +59,9 @@ public class NodeWorld implements Environment {
         public LogStore open() throws IOException;
     }
 
-    /** @param logStore makes a store that misbehaves out of one that does not */
+    /**
+     * @param logStore wraps a working log store, for example to inject faults
+     */
     public NodeWorld(UnaryOperator<LogStore> logStore) {
         this.logStore = logStore;
     }
@@ -72,19 +74,24 @@ public class NodeWorld implements Environment {
         return open(builder, () -> false);
     }
 
-    /** @param broken asked by the machine when it is to fail */
+    /**
+     * @param broken tells the state machine whether its fault-injecting commands fail
+     */
     public RaftNode open(Options.Builder builder, BooleanSupplier broken) {
         Options options = builder.address("127.0.0.1:1").build();
         return RaftNode.open(this, options, () -> new TestMachine(broken));
     }
 
-    /** What a request to join has to name, to be carried out at once. */
+    /** Returns the basis that a join request must name to be carried out without a confirmation. */
     public static LogPosition basis(RaftNode leader) {
         return new LogPosition(
                 leader.raft().configuration().index(), leader.status().term());
     }
 
-    /** Changes the address in the configuration of a node that is alone, once it takes a change: it has some of its own. */
+    /**
+     * Changes the address in a single node's configuration, retrying while the node is busy with its own membership
+     * changes.
+     */
     public static void changed(RaftNode node, String address) throws Exception {
         MembershipChange move =
                 MembershipChange.builder().move(node.address(), address).build();
@@ -103,13 +110,16 @@ public class NodeWorld implements Environment {
         }
     }
 
-    /** What the node file says. To open it would repair it, and so undo a write that the node is in the middle of. */
+    /**
+     * Reads the node file without opening it. Opening would repair the file, and so undo a write that the node has in
+     * progress.
+     */
     public NodeRecord record() throws IOException {
         return Objects.requireNonNull(
                 Objects.requireNonNull(NodeFile.look(disk)).newest());
     }
 
-    /** A peer's frame arrives. */
+    /** Delivers a message from a peer to the node. */
     public void receive(Envelope envelope) {
         Objects.requireNonNull(gateway).received(PeerCodec.encode(envelope));
     }
@@ -153,7 +163,7 @@ public class NodeWorld implements Environment {
                 : logs.remove().open();
     }
 
-    /** What the node does with its log at a start is written down, beside what the node file says at that time. */
+    /** Records that the node set its log aside, together with the data loss that the node file shows at that time. */
     @Override
     public String setLogAside(boolean again) throws IOException {
         if (setAsideFails) {

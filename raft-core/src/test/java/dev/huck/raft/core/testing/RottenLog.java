@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** A log of which some entries are damaged, until they are dropped. */
+/** A log store in which some entries read as corrupt, until they are truncated. */
 public final class RottenLog extends Spoiled {
     private final TreeSet<Long> damaged;
 

@@ -17,13 +17,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** A core of store 1 whose disk is there at once, and to which store 2 answers and nobody else. */
+/** Drives the consensus core of node 1: its disk writes complete at once, and only node 2 answers its messages. */
 public final class ScriptedCore {
     private static final long MILLIS = 1_000_000L;
     private long now = 1_000 * MILLIS;
     private boolean recovers;
 
-    /** Store 1, before anything has happened, among as many members as are named. */
+    /** Returns the newly started core of node 1, in a cluster with one member for each given voting status. */
     public Raft started(Member.Part... members) {
         InitialState initial = new InitialState(
                 1, new HardState(1, 0), LogPosition.START, Configuration.EMPTY, 0, LogPosition.START, Limits.DEFAULT);
@@ -37,7 +37,7 @@ public final class ScriptedCore {
         return initial.start(Limits.DEFAULT, new SplittableRandom(1), now);
     }
 
-    /** The same, once it leads. */
+    /** Like {@link #started}, but runs the core until it is leader. */
     public Raft leader(Member.Part... members) {
         Raft raft = started(members);
         while (raft.role() != Role.LEADER) {
@@ -46,7 +46,7 @@ public final class ScriptedCore {
         return raft;
     }
 
-    /** Carries out what the core wants: its disk is there at once, and so is store 2. */
+    /** Carries out the core's effects: writes complete at once, and node 2 replies at once. */
     private void answer(Raft raft) {
         for (Effect effect : raft.effects()) {
             if (effect instanceof Effect.Persist persist) {
@@ -82,7 +82,7 @@ public final class ScriptedCore {
         }
     }
 
-    /** Whether store 2 says that it may have forgotten something. */
+    /** Sets whether node 2 reports that it is recovering from a data loss. */
     public void recovers(boolean says) {
         recovers = says;
     }

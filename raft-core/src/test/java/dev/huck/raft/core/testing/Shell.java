@@ -45,7 +45,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** Everything between a connection and the core, on one thread; the test plays the client and the core. */
+/**
+ * All layers between a client connection and the consensus core, on one thread; the test plays the client and the core.
+ */
 public final class Shell {
     public final StepStage stage = new StepStage();
     public final StepStage files = new StepStage();
@@ -59,17 +61,17 @@ public final class Shell {
     public final ServerWiring wiring;
     public final ClientContext context;
     public final Budget budget;
-    /** Whether commands that fail for reasons outside of the state fail. */
+    /** Whether the test commands that simulate errors outside the state, such as I/O errors, fail. */
     public boolean broken = true;
     /** The node's wall clock. */
     public long wall = 1_700_000_000_123_456_789L;
-    /** What the transport allows. */
+    /** The maximum number of clients that the transport allows. */
     public long mostClients = 50;
-    /** Of new entries. */
+    /** The term of new entries. */
     public long term = 3;
-    /** Whether new entries have the time of {@link #wall}; else they are a microsecond apart. */
+    /** Whether new entries have the time of {@link #wall}; otherwise their timestamps are a microsecond apart. */
     public boolean stampsByClock;
-    /** Last entry in the log. */
+    /** The index of the last entry in the log. */
     private long last;
 
     private final List<LogEntry> log = new ArrayList<>();
@@ -98,7 +100,10 @@ public final class Shell {
         this(disk, machine, null, null);
     }
 
-    /** With a stage of one's own instead of {@link #stage}, and somebody to take what is submitted. */
+    /**
+     * Creates a fixture with the given state machine thread instead of {@link #stage}, and a consumer for the submitted
+     * operations.
+     */
     public Shell(Disk disk, Supplier<Machine> machine, Stage machineStage, Consumer<List<Operation>> submitted)
             throws IOException {
         this(disk, machine, machineStage, submitted, Options.builder().build(), new Budget(256 << 20));
@@ -143,14 +148,14 @@ public final class Shell {
         return new LocalClient(context, machines);
     }
 
-    /** Restores the machine, and says what the newest snapshot covers; null if there is none. */
+    /** Restores the state machine, and returns the position of the newest snapshot; null if there is none. */
     public LogPosition boot() {
         machines.boot();
         last = Math.max(last, machines.appliedIndex());
         return snapshots.newest() == null ? null : snapshots.newest().position();
     }
 
-    /** A client and its session. */
+    /** A fake client connection and the server's handler for it. */
     public final class Guest {
         public final TestConnection connection;
         public final ClientCommands session;
@@ -160,7 +165,7 @@ public final class Shell {
             session = new ClientCommands(connection, context, machines);
         }
 
-        /** Sends commands, their words apart by spaces, in one batch. */
+        /** Sends commands in one batch; each command is a string of words separated by spaces. */
         public Guest send(String... commands) {
             for (String command : commands) {
                 session.submit(command(command));
@@ -179,7 +184,7 @@ public final class Shell {
             return this;
         }
 
-        /** What has arrived since the last call, once the stage has run. */
+        /** Runs the pending tasks, and returns the replies that have arrived since the last call. */
         public String received() {
             stage.run();
             return connection.received();
@@ -195,7 +200,10 @@ public final class Shell {
         return Command.of(words[0], (Object[]) Arrays.copyOfRange(words, 1, words.length));
     }
 
-    /** Commits one entry with these operations' commands and hands it to the machine stage, which does not run yet. */
+    /**
+     * Commits one entry with these operations' commands and queues it for the state machine's thread, which does not
+     * run yet.
+     */
     public LogEntry commit(Operation... operations) {
         LogEntry entry = entry(
                 Arrays.stream(operations).map(o -> o.command).toList(),
@@ -204,14 +212,16 @@ public final class Shell {
         return entry;
     }
 
-    /** Commits one entry of the leader, which is another node and got these operations' commands from here. */
+    /**
+     * Commits one entry from another node that is the leader, with the commands of operations that this node forwarded.
+     */
     public LogEntry commitForwarded(Operation... operations) {
         List<Command> commands = Arrays.stream(operations).map(o -> o.command).toList();
         List<Origin> origins = Arrays.stream(operations).map(Operation::origin).toList();
         return commitElsewhere(Entries.commands(1000 * (last + 1), 77 * last, commands, origins));
     }
 
-    /** Commits an entry that opens a term. */
+    /** Starts a new term and commits its no-op entry. */
     public void beginTerm() {
         term++;
         commitElsewhere(Entries.noop(1000 * (last + 1)));
@@ -235,7 +245,7 @@ public final class Shell {
         return entry;
     }
 
-    /** Commits one entry that came from elsewhere. */
+    /** Commits one entry with commands from another node's clients. */
     public LogEntry commit(String... commands) {
         LogEntry entry = entry(Arrays.stream(commands).map(Shell::command).toList(), List.of());
         List<Operation[]> none = new ArrayList<>();
@@ -244,7 +254,7 @@ public final class Shell {
         return entry;
     }
 
-    /** Commits all writes that were submitted as one entry; reads stay with the loop. */
+    /** Commits all submitted writes as one entry; submitted reads stay queued in the fake replicator. */
     public LogEntry commitAll() {
         List<Operation> writes = new ArrayList<>(loop.submitted);
         writes.removeIf(operation -> operation.kind != Operation.Kind.WRITE);
@@ -260,7 +270,10 @@ public final class Shell {
         return entry;
     }
 
-    /** Sends entries again, from the one after an index, as the core does for a machine that restarted. */
+    /**
+     * Passes the entries after an index to the state machine again, as the core does after the state machine was
+     * rebuilt.
+     */
     public void replayAfter(long index) {
         List<LogEntry> again = log.subList((int) index, log.size());
         List<Operation[]> none = new ArrayList<>();
@@ -301,17 +314,17 @@ public final class Shell {
 
         @Override
         public LogStore openLog(Durability durability) {
-            throw new AssertionError("not for the machine");
+            throw new AssertionError("not available in this fixture");
         }
 
         @Override
         public String setLogAside(boolean again) {
-            throw new AssertionError("not for the machine");
+            throw new AssertionError("not available in this fixture");
         }
 
         @Override
         public Transport openTransport() {
-            throw new AssertionError("not for the machine");
+            throw new AssertionError("not available in this fixture");
         }
     }
 }

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** A store of which the test may spoil what it overrides. */
+/** A log store that delegates every call, so that a test can override single methods to inject faults. */
 public abstract class Spoiled implements LogStore {
     private final LogStore sound;
 

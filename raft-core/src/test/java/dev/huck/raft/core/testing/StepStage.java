@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.PriorityQueue;
 import java.util.Queue;
 
-/** A stage that runs when the test says so, with a clock that moves when the test says so. */
+/** An event thread whose tasks run, and whose clock advances, only when the test says so. */
 public final class StepStage implements Stage {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final PriorityQueue<Wait> waits = new PriorityQueue<>(Comparator.comparingLong(Wait::until));
@@ -36,7 +36,7 @@ public final class StepStage implements Stage {
         closed = true;
     }
 
-    /** Runs what there is, and what comes of it. */
+    /** Runs all queued tasks, including the tasks that they submit. */
     public void run() {
         for (Runnable task = next(); task != null; task = next()) {
             task.run();
@@ -47,7 +47,7 @@ public final class StepStage implements Stage {
         return tasks.poll();
     }
 
-    /** Lets time pass. */
+    /** Advances the clock, and runs the timers that become due. */
     public void pass(long nanos) {
         run();
         now += nanos;

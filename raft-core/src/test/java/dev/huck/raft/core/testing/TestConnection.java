@@ -4,7 +4,7 @@ import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import java.util.concurrent.Executor;
 
-/** A client that remembers what it was sent. */
+/** A fake client connection that records the replies that it was sent. */
 public class TestConnection implements ClientConnection {
     private final TextSink sink;
     private final StringBuilder received = new StringBuilder();
@@ -14,10 +14,10 @@ public class TestConnection implements ClientConnection {
 
     public boolean closed;
     public int flushes;
-    /** Happens while the machine stage flushes. */
+    /** A task that runs once, during the next flush. */
     public Runnable meanwhile = () -> {};
 
-    /** Takes what is to be run once the replies have left the process. */
+    /** Runs the tasks that are due once the replies have left the process. */
     public Executor sending = Runnable::run;
 
     public TestConnection(boolean resp3) {
@@ -28,7 +28,7 @@ public class TestConnection implements ClientConnection {
         this.sink = sink;
     }
 
-    /** What has arrived since the last call. */
+    /** Returns the replies that have arrived since the last call. */
     public String received() {
         String text = received.toString();
         received.setLength(0);
@@ -57,7 +57,7 @@ public class TestConnection implements ClientConnection {
         meanwhile = () -> {};
         once.run();
         if (closed) {
-            return; // Only what was flushed before is sent.
+            return; // A closed connection sends nothing more; only replies flushed earlier have been sent.
         }
         received.append(received.isEmpty() || sink.text.isEmpty() ? "" : " ").append(sink.text);
         sink.text.setLength(0);

@@ -26,25 +26,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** A loop that does nothing by itself: the test plays the core. */
+/** A replicator that only records its calls, so that the test can play the consensus core. */
 public final class TestLoop implements Replicator, Cluster {
-    /** Submitted and not yet taken by the test. */
+    /** The operations that were submitted and not yet taken by the test. */
     public final List<Operation> submitted = new ArrayList<>();
-    /** What it was told, in order. */
+    /** The calls that this replicator received, as text, in order. */
     public final List<String> told = new ArrayList<>();
-    /** The last admin request's. */
+    /** The result of the last administrative request, which the test completes. */
     public CompletableFuture<Object> request = new CompletableFuture<>();
 
     public final Metrics counted = new Metrics();
 
-    /** As {@link #status} shows it. */
+    /** The applied index that {@link #status} reports. */
     public long appliedIndex = 10;
 
     public boolean leaseValid = true;
     public boolean forwards;
-    /** The first term in which it leads, unless it forwards. */
+    /** The first term in which this node is leader, unless it forwards commands. */
     public long leadsSince;
-    /** What a roll call finds, and how many there were. */
+    /** The result of a member status poll, and the number of polls so far. */
     public CompletableFuture<List<Map.Entry<String, String>>> states = CompletableFuture.completedFuture(
             List.of(Map.entry("127.0.0.1:7481", "Leader"), Map.entry("127.0.0.1:7482", "Follower")));
 
@@ -57,7 +57,7 @@ public final class TestLoop implements Replicator, Cluster {
 
     private final Consumer<List<Operation>> taker;
 
-    /** A loop that keeps what is submitted, or hands it on. */
+    /** Creates a replicator that passes submitted operations to the consumer, or keeps them if the consumer is null. */
     TestLoop(Consumer<List<Operation>> taker) {
         this.taker = taker == null ? submitted::addAll : taker;
     }
@@ -67,7 +67,7 @@ public final class TestLoop implements Replicator, Cluster {
         taker.accept(requests.stream().map(Operation.class::cast).toList());
     }
 
-    /** Takes the oldest that was submitted. */
+    /** Removes and returns the oldest submitted operation. */
     public Operation take() {
         return submitted.remove(0);
     }

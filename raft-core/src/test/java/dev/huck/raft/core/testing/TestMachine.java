@@ -15,7 +15,7 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 
-/** A counter with every kind of command and of fault. */
+/** A counter state machine for tests, with commands of every kind and commands that fail in every way. */
 public final class TestMachine implements Machine {
     long count;
 
@@ -28,7 +28,7 @@ public final class TestMachine implements Machine {
             .read("get", arity(0), (context, command, reply) -> reply.integer(count))
             .build();
 
-    /** Whether commands that fail for reasons outside of the state fail. */
+    /** Whether the commands that simulate errors outside the state, such as I/O errors, fail. */
     private final BooleanSupplier broken;
 
     private boolean routed;
@@ -124,7 +124,7 @@ public final class TestMachine implements Machine {
                         },
                         Reply::integer);
             case "forgetful" -> {
-                // Writes when it is routed, and then no more.
+                // Declares a write the first time it is called, for routing, and never again.
                 if (!routed) {
                     routed = true;
                     applier.write(context -> ++count, Reply::integer);

@@ -8,11 +8,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.BiConsumer;
 
-/** Gives each frame to the test at once, with the address that it is for. */
+/** A transport that passes each frame to the test at once, with its destination address. */
 public final class TestTransport implements Transport {
     private final BiConsumer<String, byte[]> sent;
 
-    /** Loses everything. */
+    /** Creates a transport that drops every frame. */
     public TestTransport() {
         this((address, frame) -> {});
     }

@@ -3,10 +3,10 @@ package dev.huck.raft.core.testing;
 import dev.huck.raft.api.spi.ReplySink;
 import java.nio.charset.StandardCharsets;
 
-/** Replies as text, in the notation of the protocol on one line: {@code +OK :1 $abc *2 …}. */
+/** Records replies as text, in RESP notation on one line: {@code +OK :1 $abc *2 …}. */
 public class TextSink implements ReplySink {
     public final StringBuilder text = new StringBuilder();
-    /** Whether it reports every reply as truncated. */
+    /** Whether the sink reports every reply as truncated. */
     public boolean cuts;
 
     private final boolean resp3;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever arrives, the codec answers with an envelope or a {@link FrameException}, and nothing else. Part of
+ * Tests that for any input the codec returns an envelope or throws a {@link FrameException}, and nothing else. Part of
  * {@code bin/huck-fuzz}.
  */
 @Tag("fuzz")

@@ -78,7 +78,7 @@ class PeerCodecTest {
         assertEquals(Samples.inWords(envelope), Samples.inWords(read));
     }
 
-    /** A byte that moves here moves on the wire between two versions of a running cluster. */
+    /** Any change of this layout breaks the communication between two versions in a running cluster. */
     @Test
     void layoutOfFrameIsPinned() {
         assertEquals(
@@ -135,7 +135,10 @@ class PeerCodecTest {
         }
     }
 
-    /** These are released. A new kind of message needs a newer version, or older nodes would take it for damage. */
+    /**
+     * Protocol versions 1 and 2 are released. A new message type needs a newer version, or older nodes would treat it
+     * as damage.
+     */
     @Test
     void noKindIsAddedToTheFirstTwoVersions() {
         Set<Class<?>> kinds = messages().stream()
@@ -201,7 +204,7 @@ class PeerCodecTest {
         return assertThrows(FrameException.class, () -> PeerCodec.decode(frame)).getMessage();
     }
 
-    /** The frame with the right checksum over whatever it says now. */
+    /** Replaces the frame's checksum by the correct one for its current content. */
     static byte[] sealed(byte[] frame) {
         CRC32C checksum = new CRC32C();
         checksum.update(frame, 0, frame.length - 4);

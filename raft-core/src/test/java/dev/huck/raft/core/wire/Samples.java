@@ -42,7 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
 
-/** One message of each kind at least, each field different from its neighbours. */
+/** At least one sample message of each type, in which each field differs from its neighbours. */
 final class Samples {
     private static final LogPosition POSITION = new LogPosition(1_000_000_007L, 41);
 
@@ -132,7 +132,7 @@ final class Samples {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** A record's fields in words, its arrays' contents included, which a record's own equality leaves out. */
+    /** Describes a record's fields as text, including the content of arrays, which a record's own equality ignores. */
     static String inWords(Object value) {
         if (value instanceof byte[] bytes) {
             return Arrays.toString(bytes);
