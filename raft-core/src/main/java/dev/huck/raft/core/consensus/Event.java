@@ -94,7 +94,7 @@ public sealed interface Event {
      * @param commands at least one
      * @param wallNanos the wall clock, nanoseconds since the epoch
      * @param seed for the state machine's random numbers
-     * @param encoded the commands as {@code EntryCodec.commands} encodes them, with any timestamp and seed; the core
+     * @param encoded the commands as {@code LogEntryCodec.commands} encodes them, with any timestamp and seed; the core
      *     takes ownership of the array and sets both. Null to have the core encode the commands, which is slow for long
      *     commands
      */
