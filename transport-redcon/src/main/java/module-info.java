@@ -1,4 +1,4 @@
-/** RESP over Netty: clients and peers on one port. Found by {@link java.util.ServiceLoader}; nothing to compile against. */
+/** RESP over Netty, for clients and peers on one port. Found by {@link java.util.ServiceLoader}; exports nothing. */
 @org.jspecify.annotations.NullMarked
 module dev.huck.transport.redcon {
     requires dev.huck.raft.api;

@@ -1,4 +1,4 @@
-/** A client for Huck clusters that follows the leader, on Lettuce. */
+/** A client for Huck clusters that follows the leader, built on Lettuce. */
 @org.jspecify.annotations.NullMarked
 module dev.huck.client {
     requires transitive dev.huck.raft.api;

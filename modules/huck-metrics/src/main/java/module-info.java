@@ -1,4 +1,4 @@
-/** A node's metrics in Micrometer: {@link dev.huck.metrics.HuckMetrics}. */
+/** Publishes a node's metrics through Micrometer; see {@link dev.huck.metrics.HuckMetrics}. */
 @org.jspecify.annotations.NullMarked
 module dev.huck.metrics {
     requires transitive dev.huck.raft.api;

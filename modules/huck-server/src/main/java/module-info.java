@@ -1,4 +1,4 @@
-/** Programs made of a state machine, see {@link dev.huck.server.HuckServer}. */
+/** Turns a state machine into a server program; see {@link dev.huck.server.HuckServer}. */
 @org.jspecify.annotations.NullMarked
 module dev.huck.server {
     requires transitive dev.huck.raft.api;
@@ -7,7 +7,7 @@ module dev.huck.server {
     requires ch.qos.logback.core;
     requires info.picocli;
     requires static org.jspecify;
-    // For systemd alone; there if the transport is.
+    // Netty is needed only to notify systemd, and is present if the transport is.
     requires static io.netty.buffer;
     requires static io.netty.common;
     requires static io.netty.transport;

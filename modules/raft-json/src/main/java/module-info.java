@@ -1,4 +1,4 @@
-/** State machines in a few lines, for small data: an object, commands for it, and snapshots in JSON. */
+/** Builds state machines for small data from a plain object and its commands, with JSON snapshots. */
 @org.jspecify.annotations.NullMarked
 module dev.huck.json {
     requires transitive dev.huck.raft.api;

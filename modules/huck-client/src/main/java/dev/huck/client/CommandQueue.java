@@ -17,11 +17,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands of one client, in their order, whichever node they are sent to.
+ * The ordered queue of one client's commands, which is preserved when the client changes to another node.
  *
- * <p>While a node answers, this is a plain pipeline. When it refuses a command because it does not lead, when it hands
- * over, or when the connection ends, nothing more is sent to it. Once all that was sent has its answer, {@link Repeats}
- * tells what to send to the next node. Everything runs on one thread, {@code loop}.
+ * <p>While the connected node answers, the queue is a plain pipeline. When the node refuses a command because it is not
+ * the leader, when it transfers leadership, or when the connection ends, sending stops. Once every sent command has an
+ * answer, {@link Repeats} selects the commands to resend to the next node. All state belongs to one thread,
+ * {@code loop}.
  */
 final class CommandQueue {
     private static final Answer CLOSED = Replies.notDone("the client is closed");
@@ -29,31 +30,31 @@ final class CommandQueue {
     private static final long TICK_MILLIS = 20;
     private static final long FIRST_PAUSE_MILLIS = 5;
     private static final long LONGEST_PAUSE_MILLIS = 200;
-    /** How often a node that answers is asked for the leader. */
+    /** How often the client asks the connected node who the leader is, while that node is answering commands. */
     private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final EventExecutor loop;
     private final Connector nodes;
     private final Deque<Request> waiting = new ArrayDeque<>();
-    /** Sent on this connection and not completed, in order. */
+    /** The requests that were sent on the current connection and are not yet completed, in order. */
     private final Deque<Request> sent = new ArrayDeque<>();
-    /** How many of those have no answer. */
+    /** The number of sent requests that have no answer yet. */
     private int open;
 
     private @Nullable NodeConnection connection;
     private final AtomicInteger connections = new AtomicInteger();
     private boolean isConnecting;
-    /** Nothing more is sent until everything has its answer. */
+    /** If true, no more requests are sent until every sent request has an answer. */
     private boolean isHolding;
 
-    /** And then nothing more on this connection. */
+    /** If true, the connection is closed once every sent request has an answer. */
     private boolean isLeaving;
 
     private boolean isProbing;
     private boolean isClosed;
-    /** The leader that a node has named. */
+    /** The leader's address, as last reported by a node. */
     private Optional<String> leader = Optional.empty();
-    /** Before the next attempt; 0 after a success. */
+    /** The delay before the next attempt to send or connect; 0 after a success. */
     private long pauseMillis;
 
     private long resumeAt = System.nanoTime();
@@ -68,7 +69,7 @@ final class CommandQueue {
         this.nodes = nodes;
     }
 
-    /** How many connections there have been. */
+    /** Returns the number of connections that this queue has opened so far. */
     int connections() {
         return connections.get();
     }
@@ -96,7 +97,7 @@ final class CommandQueue {
         }
     }
 
-    /** Completes everything, and repeats nothing. */
+    /** Completes all requests without retrying any, and disconnects. */
     void close() {
         isClosed = true;
         sent.forEach(request -> request.end(Replies.unknown("the client was closed before the reply"), nodes::isRead));
@@ -113,7 +114,7 @@ final class CommandQueue {
         }
         NodeConnection node = connection;
         if (node == null || !node.isOpen()) {
-            // What was sent is told soon that the connection has ended, and goes first.
+            // Sent requests are about to fail with the closed connection. Wait for that, so that they are resent first.
             if (sent.isEmpty()) {
                 connect();
             }
@@ -145,7 +146,7 @@ final class CommandQueue {
         if (node == null) {
             problem = Failures.text(failure);
             Failures.refusal(failure).ifPresent(refusal -> {
-                // The other nodes know the same users.
+                // Do not try another node: all nodes have the same users, so the login would fail there too.
                 waiting.forEach(request -> request.complete(refusal));
                 waiting.clear();
             });
@@ -166,13 +167,13 @@ final class CommandQueue {
         }
     }
 
-    /** The next {@link #tick} after this time goes on. */
+    /** Doubles the backoff, up to its maximum. The first {@link #tick} after the backoff resumes sending. */
     private void pause() {
         pauseMillis = Math.min(Math.max(2 * pauseMillis, FIRST_PAUSE_MILLIS), LONGEST_PAUSE_MILLIS);
         resumeAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
     }
 
-    /** The node has another take its place, and goes on to answer what it was sent. */
+    /** Handles the news that another node leads. The connected node still answers the commands already sent to it. */
     private void handsOver(NodeConnection node, String to) {
         if (node == connection) {
             leader = Optional.of(to);
@@ -184,7 +185,7 @@ final class CommandQueue {
 
     private void answered(NodeConnection node, Request request, Answer answer) {
         if (node != connection || request.answer != null) {
-            return; // The connection was given up, and the command with it.
+            return; // The client has already abandoned this connection and this attempt.
         }
         heard = System.nanoTime();
         request.answer = answer;
@@ -195,17 +196,20 @@ final class CommandQueue {
             leader = Replies.leader(answer).or(() -> leader);
             problem = Replies.message(answer);
         } else if (answer.outcome() == Outcome.UNKNOWN) {
-            isHolding = true; // The connection has ended, or that of the node with the leader.
+            isHolding = true; // The client's connection, or the node's connection to the leader, has ended.
         } else if (pauseMillis > 0 || heard - looked > LOOK_NANOS) {
             pauseMillis = 0;
             looked = heard;
-            // It may have forwarded the command to a new leader.
+            // The node may have forwarded the command to a new leader.
             nodes.otherLeader(node).thenAccept(named -> named.ifPresent(to -> loop.execute(() -> handsOver(node, to))));
         }
         settle();
     }
 
-    /** Completes what has its answer. After a refusal or a loss, that waits until everything has one. */
+    /**
+     * Completes the requests that have an answer. After a refusal or a lost reply, waits until all sent requests have
+     * an answer, and then queues the retryable ones again.
+     */
     private void settle() {
         if (!isHolding) {
             while (!sent.isEmpty() && sent.element().answer != null) {
@@ -219,13 +223,13 @@ final class CommandQueue {
                 waiting.addFirst(again.get(i));
             }
             isHolding = false;
-            // A node without a leader usually knows the next one soon.
+            // Otherwise stay connected: a node without a leader usually learns of the next leader soon.
             if (isLeaving || pauseMillis == LONGEST_PAUSE_MILLIS) {
                 isLeaving = false;
                 disconnect();
             }
             if (pauseMillis == 0) {
-                pauseMillis = 1; // At once, but only the first time: nodes may point at each other.
+                pauseMillis = 1; // Only the first retry is immediate, because two nodes may redirect to each other.
                 pump();
             } else {
                 pause();
@@ -259,7 +263,9 @@ final class CommandQueue {
         }
     }
 
-    /** A command may rightly take long. But a node that answers nobody is given up. */
+    /**
+     * Abandons the connection if the node failed the liveness probe. A slow command alone is no reason to disconnect.
+     */
     private void probed(NodeConnection node, boolean isAlive) {
         isProbing = false;
         if (node == connection && !(isAlive && node.isOpen())) {

@@ -21,16 +21,25 @@ import java.util.function.BiConsumer;
 
 /** Finds the leader and connects to it. */
 final class Connector {
-    /** Those that are no machine's, so no category has them all. */
+    /**
+     * Read-only commands of the node itself. They are listed here because the ACL category {@code read} lacks some of
+     * them.
+     */
     private static final Set<String> NODES_OWN_READS =
             Set.of("info", "ping", "raft|index", "raftleader", "raftpeers", "raftstate", "raftstats");
 
     private final RedisClient lettuce;
     private final Members members;
     private final Duration patience;
-    /** The node to which the last connection failed: others may go on to call it the leader for a while. */
+    /**
+     * The address of the last failed connection attempt. Other nodes may still report that node as the leader for a
+     * while.
+     */
     private volatile String unreachable = "";
-    /** Names of commands that only read, by the nodes' own table; a subcommand as in {@code object|encoding}. */
+    /**
+     * The names of the read-only commands, from the cluster's command table; a subcommand is named as in
+     * {@code object|encoding}.
+     */
     private volatile Set<String> reads = NODES_OWN_READS;
 
     Connector(RedisClient lettuce, List<RedisURI> seeds) {
@@ -39,12 +48,12 @@ final class Connector {
         this.patience = seeds.get(0).getTimeout();
     }
 
-    /** How long a node may take to connect, or to give a sign of life. */
+    /** How long connecting may take, and how long a node may be silent before the client probes it. */
     Duration patience() {
         return patience;
     }
 
-    /** Whether a command changes nothing. False for what the nodes don't know. */
+    /** Whether a command is read-only. False for commands that the nodes don't know. */
     boolean isRead(Command command) {
         String name = command.name();
         return reads.contains(name)
@@ -53,10 +62,11 @@ final class Connector {
     }
 
     /**
-     * Connects to the leader; to another node, if no leader is known or it can't be reached from here.
+     * Connects to the leader, or to another node if no leader is known or the leader is unreachable from this client.
      *
-     * @param leader as a node has named it; if that one can't be reached, the next attempt should name none
-     * @param moved called with the leader's address when the connected node hands over
+     * @param leader the leader's address as reported by a node; if that address is unreachable, the next attempt should
+     *     pass an empty value
+     * @param moved called with the new leader's address when the connected node transfers leadership
      */
     CompletionStage<NodeConnection> connect(Optional<String> leader, BiConsumer<NodeConnection, String> moved) {
         if (leader.isPresent()) {
@@ -76,7 +86,7 @@ final class Connector {
         return second;
     }
 
-    /** Whether a node answers on another connection. */
+    /** Checks whether a node answers {@code PING} on a separate connection. */
     CompletionStage<Boolean> isAlive(String address) {
         return open(address)
                 .thenCompose(node -> soon(node, node.send("PING")).whenComplete((reply, failure) -> node.close()))
@@ -93,13 +103,19 @@ final class Connector {
                 .thenApply(connection -> new NodeConnection(connection, address));
     }
 
-    /** Asks a node for a leader other than itself; empty if it knows none, or one that can't be reached from here. */
+    /**
+     * Asks a node for the leader's address. The result is empty if the node itself leads, knows no leader, or reports
+     * the address that was last unreachable.
+     */
     CompletionStage<Optional<String>> otherLeader(NodeConnection node) {
         return node.send("RAFTLEADER").thenApply(reply -> Optional.of(text(reply))
                 .filter(to -> !to.isEmpty() && !to.equals(node.address()) && !to.equals(unreachable)));
     }
 
-    /** Closes a new connection, and fails, if its node gives no reply in time: it may hang. */
+    /**
+     * Limits the wait for a reply on a new connection. On a timeout the node may be hanging, so the connection is
+     * closed and the result fails.
+     */
     private <T> CompletionStage<T> soon(NodeConnection node, CompletionStage<T> reply) {
         return reply.toCompletableFuture()
                 .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
@@ -117,10 +133,13 @@ final class Connector {
         return result instanceof Result.Bulk || result instanceof Result.Simple ? result.asString() : "";
     }
 
-    /** Asks for word of a hand-over, and for what this client must know. Not everybody may ask; it works without, too. */
+    /**
+     * Subscribes to leadership notifications, and fetches the members' addresses and the names of the read-only
+     * commands. The client also works if its user is not permitted to run these commands.
+     */
     private CompletionStage<NodeConnection> prepare(NodeConnection node, BiConsumer<NodeConnection, String> moved) {
         node.wire().addListener(message -> {
-            // MOVING, a number, seconds, host:port.
+            // The push message consists of MOVING, a sequence number, seconds and host:port.
             List<Object> words = message.getContent(StringCodec.UTF8::decodeValue);
             if (message.getType().equalsIgnoreCase("moving") && words.size() > 3 && words.get(3) instanceof String to) {
                 moved.accept(node, to);
@@ -139,7 +158,7 @@ final class Connector {
                 });
     }
 
-    /** From RAFTPEERS: addresses and roles by turns. */
+    /** Stores the addresses from a {@code RAFTPEERS} reply, in which addresses and roles alternate. */
     private void learn(Result peers) {
         if (peers instanceof Result.Array array) {
             List<String> addresses = new ArrayList<>();
@@ -150,7 +169,7 @@ final class Connector {
         }
     }
 
-    /** The seeds, for messages. */
+    /** Lists the seed addresses, for error messages. */
     @Override
     public String toString() {
         return members.toString();

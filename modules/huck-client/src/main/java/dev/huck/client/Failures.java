@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** Why a connection could not be made. */
+/** Explains why a connection attempt failed. */
 final class Failures {
     private Failures() {}
 
-    /** Names the node and the innermost cause, which says most. */
+    /** Creates an exception that names the node and the root cause, which is the most informative one. */
     static IOException at(String address, Throwable failure) {
         Throwable inner = failure;
         while (inner.getCause() != null) {
@@ -21,13 +21,13 @@ final class Failures {
         return new IOException("can't connect to " + address + ": " + inner.getMessage(), failure);
     }
 
-    /** What a failure says that may be wrapped in one of the JDK. */
+    /** Returns a failure's message, unwrapping a {@code CompletionException}. */
     static String text(@Nullable Throwable failure) {
         Throwable named = failure instanceof CompletionException ? failure.getCause() : failure;
         return named == null ? "" : String.valueOf(named.getMessage());
     }
 
-    /** The node's reply, if it does not let this user in. */
+    /** Returns the node's error reply if the failure was a rejected login or a missing permission. */
     static Optional<Answer> refusal(@Nullable Throwable failure) {
         for (Throwable each = failure; each != null; each = each.getCause()) {
             if (each instanceof RedisCommandExecutionException && each.getMessage() != null) {

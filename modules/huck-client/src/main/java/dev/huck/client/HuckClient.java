@@ -26,8 +26,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A client for a cluster of Huck nodes. It finds the leader, follows it when it changes, and repeats what may be
- * repeated:
+ * A client for a cluster of Huck nodes. It finds the leader, follows leader changes, and retries the commands that are
+ * safe to retry:
  *
  * <pre>{@code
  * try (HuckClient client = HuckClient.connect("10.0.0.1:7481", "10.0.0.2:7481")) {
@@ -36,21 +36,23 @@ import java.util.concurrent.CompletionStage;
  * }
  * }</pre>
  *
- * <p><b>Repeats.</b> Reads are repeated until there is an answer. A write is repeated only if a node refused it, as it
- * was not executed then. If its reply is lost, the result is {@code UNKNOWN …}: it may have been executed. A client from
- * {@link #exactlyOnce} repeats that, too.
+ * <p><b>Retries.</b> Reads are retried until they are answered or time out. A write is retried only if a node refused
+ * it, because a refused write was not executed. If the reply to a write is lost, the result is {@code UNKNOWN …}: the
+ * write may have been executed. A client from {@link #exactlyOnce} retries such writes, too.
  *
- * <p><b>Results.</b> {@link #send} and {@link #ask} return errors as results. {@link #call} throws them. After the
+ * <p><b>Results.</b> {@link #send} and {@link #ask} return errors as results; {@link #call} throws them. After a
  * timeout, the result says whether the command may have been executed. A status such as {@code OK} is a
- * {@link Result.Bulk}, as Lettuce does not tell them apart: read both with {@link Result#asString}.
+ * {@link Result.Bulk}, because Lettuce does not distinguish statuses from bulk strings: read both with
+ * {@link Result#asString}.
  *
  * <p><b>Order.</b> Commands take effect in the order in which they were sent, and each sees the effects of all earlier
- * ones. So when the leader changes, a command can be refused with {@code TRY …} or {@code CLUSTERDOWN …} because a later
- * one has already been executed. That does not happen to {@link #call}, and not to those who wait for each reply.
- * Reads at {@link dev.huck.raft.api.Consistency#LOW} may go back in time when the client changes to another node.
+ * commands. So when the leader changes, a command can be refused with {@code TRY …} or {@code CLUSTERDOWN …} because a
+ * later command has already been executed. That does not happen to {@link #call}, or to callers that wait for each
+ * reply. Reads at {@link dev.huck.raft.api.Consistency#LOW} may return older data than before when the client changes
+ * to another node.
  *
- * <p><b>Threading.</b> Thread-safe; all threads share one connection. Stages are completed on a thread of the client's, so
- * dependent actions must not block.
+ * <p><b>Threading.</b> Thread-safe; all threads share one connection. Returned stages are completed on the client's I/O
+ * thread, so dependent actions must not block.
  */
 public final class HuckClient implements Client {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -60,13 +62,16 @@ public final class HuckClient implements Client {
     private final EventExecutor loop;
     private final CommandQueue queue;
     private final Duration timeout;
-    /** The connection on which the node's count includes earlier connections. */
+    /**
+     * The number of the connection whose {@code RAFT INDEX} is known to cover the commands of earlier connections too.
+     */
     private volatile int counted;
 
     private HuckClient(Builder builder) {
         timeout = builder.timeout;
         lettuce = RedisClient.create();
-        // This client does what these options would do, and knows what may be repeated.
+        // Turn off Lettuce's reconnects and timeouts: this client handles both, as only it knows which commands are
+        // safe to retry.
         lettuce.setOptions(ClientOptions.builder()
                 .autoReconnect(false)
                 .disconnectedBehavior(ClientOptions.DisconnectedBehavior.REJECT_COMMANDS)
@@ -85,9 +90,9 @@ public final class HuckClient implements Client {
     }
 
     /**
-     * Creates a client. It connects with the first command.
+     * Creates a client with default settings. The client connects when the first command is sent.
      *
-     * @param seeds some of the nodes, as in {@link Builder#seed}
+     * @param seeds the addresses of one or more nodes, in the format of {@link Builder#seed}
      * @return the client
      */
     public static HuckClient connect(String... seeds) {
@@ -99,7 +104,7 @@ public final class HuckClient implements Client {
     }
 
     /**
-     * Creates a client with more settings.
+     * Returns a builder, for a client with other timeouts or TLS settings.
      *
      * @return the builder
      */
@@ -111,22 +116,23 @@ public final class HuckClient implements Client {
      * Executes a command and waits for its reply.
      *
      * @param name the command's name, in any case
-     * @param arguments {@code byte[]} is sent as it is, anything else as text
-     * @return the reply, which is no error
-     * @throws dev.huck.raft.api.CommandException the command failed, as when it is invalid or does not fit the data
-     * @throws HuckException.OutcomeUnknown it may have been executed
-     * @throws HuckException.Busy no node took it in time, and it was not executed
+     * @param arguments a {@code byte[]} is sent unchanged, any other object as text
+     * @return the reply, which is never an error
+     * @throws dev.huck.raft.api.CommandException if the command failed, for example because it is invalid or does not
+     *     fit the data
+     * @throws HuckException.OutcomeUnknown if no reply arrived, and the command may have been executed
+     * @throws HuckException.Busy if no node accepted the command in time; the command was not executed
      */
     public Result call(String name, Object... arguments) {
         return call(timeout, Command.of(name, arguments));
     }
 
     /**
-     * Like {@link #call(String, Object...)}, with a timeout of its own.
+     * Like {@link #call(String, Object...)}, with a timeout for this command alone.
      *
-     * @param limit how long it may take
+     * @param limit how long the command may take, including retries
      * @param command the command
-     * @return the reply, which is no error
+     * @return the reply, which is never an error
      */
     public Result call(Duration limit, Command command) {
         if (loop.inEventLoop()) {
@@ -162,30 +168,31 @@ public final class HuckClient implements Client {
     }
 
     /**
-     * Like {@link #ask(Command)}, with a timeout of its own.
+     * Like {@link #ask(Command)}, with a timeout for this command alone.
      *
-     * @param limit how long it may take
+     * @param limit how long the command may take, including retries
      * @param command the command
-     * @return completed with the reply; never exceptionally
+     * @return a stage that is completed with the answer, and never exceptionally
      */
     public CompletionStage<Answer> ask(Duration limit, Command command) {
         return submit(Request.of(command, ReadOptions.DEFAULT, deadline(limit), false));
     }
 
     /**
-     * Sends commands of which the cluster executes all or none, with nothing in between: Redis's {@code MULTI} and
-     * {@code EXEC}. Not every state machine has transactions.
+     * Sends commands as a transaction, with Redis's {@code MULTI} and {@code EXEC}: the cluster executes all of them or
+     * none, with no other command in between. Not every state machine supports transactions.
      *
      * @param commands the commands
-     * @return completed with an array of their replies, or with an error
+     * @return a stage that is completed with an array of the commands' replies, or with an error
      */
     public CompletionStage<Answer> transaction(List<Command> commands) {
         return submit(Request.transaction(commands, deadline(timeout)));
     }
 
     /**
-     * Creates a client whose writes are executed exactly once, however often they must be repeated: in a session, one at a
-     * time. It has a connection of its own and this client's timeout. Close it before this client.
+     * Creates a client whose writes are executed exactly once, however often they are retried. The new client sends one
+     * command at a time in a session, over its own connection, with this client's timeout. Close the new client before
+     * this one.
      *
      * @return the client
      */
@@ -216,15 +223,16 @@ public final class HuckClient implements Client {
     }
 
     /**
-     * {@inheritDoc} Asks the node, and waits for its reply. After a change of the connection, the index also reflects what
-     * other clients have done.
+     * {@inheritDoc} Asks the connected node, and blocks until it replies. After a reconnect, the index also covers the
+     * commands of other clients.
      */
     @Override
     public long lastIndex() {
         while (true) {
             int number = queue.connections();
             if (number > 1 && number != counted) {
-                // A node counts from the begin of a connection. What was answered on earlier ones precedes any write.
+                // A node tracks the index per connection. A new write raises it above every command answered on earlier
+                // connections.
                 call("RAFT", "SESSION", "CLOSE", call("RAFT", "SESSION", "OPEN").asLong());
             }
             long index = number == 0 ? 0 : call("RAFT", "INDEX").asLong();
@@ -243,7 +251,7 @@ public final class HuckClient implements Client {
         }
     }
 
-    /** Settings of a client. */
+    /** Collects the settings of a {@code HuckClient}. */
     public static final class Builder {
         private final List<RedisURI> seeds = new ArrayList<>();
         private Duration timeout = Duration.ofSeconds(30);
@@ -252,10 +260,12 @@ public final class HuckClient implements Client {
         private Builder() {}
 
         /**
-         * Adds a node. One is enough if it runs when the client first connects; the client learns the others from it.
+         * Adds a seed node. One seed is enough if it is running when the client first connects, because the client
+         * learns the other nodes from it.
          *
-         * @param address {@code host:port}, or a URI as Lettuce has them: {@code rediss://user:password@host:port} connects
-         *     with TLS and as a user. The first one's user, password and TLS are used for nodes that are not seeds
+         * @param address {@code host:port}, or a Lettuce URI: {@code rediss://user:password@host:port} connects with
+         *     TLS and logs in as a user. The user, password and TLS setting of the first seed also apply to nodes that
+         *     are not seeds
          * @return this
          */
         public Builder seed(String address) {
@@ -263,10 +273,11 @@ public final class HuckClient implements Client {
         }
 
         /**
-         * Adds a node, as {@link #seed(String)} does.
+         * Adds a seed node, as {@link #seed(String)} does.
          *
-         * @param uri with a host and a port. Its timeout, 5 seconds if not set, is how long connecting may take, and how long a
-         *     node may be silent while commands wait before it must give another sign of life
+         * @param uri a URI with a host and a port. Its timeout, 5 seconds if not set, is how long connecting may take,
+         *     and how long a node may be silent with commands outstanding before the client probes it on a second
+         *     connection
          * @return this
          */
         public Builder seed(RedisURI uri) {
@@ -281,9 +292,9 @@ public final class HuckClient implements Client {
         }
 
         /**
-         * Sets how long a command may take, with all repeats.
+         * Sets how long a command may take, including all retries.
          *
-         * @param limit 30 seconds if not set
+         * @param limit the timeout; the default is 30 seconds
          * @return this
          */
         public Builder timeout(Duration limit) {
@@ -292,9 +303,9 @@ public final class HuckClient implements Client {
         }
 
         /**
-         * Sets certificates and protocols for seeds with {@code rediss:}.
+         * Sets the TLS certificates and protocols for seeds whose URI starts with {@code rediss:}.
          *
-         * @param options Lettuce's
+         * @param options Lettuce's TLS options
          * @return this
          */
         public Builder ssl(SslOptions options) {
@@ -303,7 +314,7 @@ public final class HuckClient implements Client {
         }
 
         /**
-         * Creates the client.
+         * Creates the client, which connects when the first command is sent.
          *
          * @return the client
          */

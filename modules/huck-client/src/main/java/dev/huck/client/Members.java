@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The addresses at which nodes may be found: those that the user gave, and those that nodes told. */
+/** The known addresses of the cluster's nodes: the seeds that the user gave, and the addresses that nodes reported. */
 final class Members {
     private final List<RedisURI> seeds;
     private final Map<String, RedisURI> known = new LinkedHashMap<>();
@@ -18,20 +18,26 @@ final class Members {
         learn(List.of());
     }
 
-    /** Replaces what nodes told earlier. The user's own addresses stay, as nodes may be known elsewhere by others. */
+    /**
+     * Replaces the addresses that nodes reported earlier. The seeds are kept, because the client may reach a node at
+     * another address than its peers do.
+     */
     synchronized void learn(List<String> addresses) {
         known.clear();
         seeds.forEach(seed -> known.put(address(seed), seed));
         addresses.forEach(address -> known.putIfAbsent(address, uri(address)));
     }
 
-    /** Another one each time. */
+    /** Returns the next address in round-robin order. */
     synchronized String next() {
         List<String> all = new ArrayList<>(known.keySet());
         return all.get(Math.floorMod(next++, all.size()));
     }
 
-    /** How to connect to a node: as to the seed, with its user, password and TLS. */
+    /**
+     * Returns the URI for a node's address. A node that is not a seed gets the user, password and TLS setting of the
+     * first seed.
+     */
     synchronized RedisURI uri(String address) {
         RedisURI exact = known.get(address);
         if (exact != null) {
@@ -49,7 +55,7 @@ final class Members {
         return new HostPort(uri.getHost(), uri.getPort()).toString();
     }
 
-    /** The seeds, for messages. */
+    /** Lists the seed addresses, for error messages. */
     @Override
     public String toString() {
         return String.join(", ", seeds.stream().map(Members::address).toList());

@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 
-/** A connection to one node. It sends each command once, and is of no more use once it has ended. */
+/** A connection to one node. It never retries a command and never reconnects. */
 final class NodeConnection implements Client {
     private final StatefulRedisConnection<byte[], byte[]> wire;
     private final String address;
-    /** How the node reads for this connection; under the lock of this, as is all sending. */
+    /** The read options last set on this connection. Guarded by this object's lock, as is all sending. */
     private ReadOptions reading = ReadOptions.DEFAULT;
 
     private record Word(byte[] getBytes) implements ProtocolKeyword {}
@@ -65,19 +65,19 @@ final class NodeConnection implements Client {
         }
         reading = options;
         CompletionStage<Answer> set = dispatch(read(options));
-        // A read at a lower level than was asked for would be worse than none.
+        // If setting the read options failed, return that error rather than a read at a weaker consistency level.
         return set.thenCombine(
                 dispatch(command), (first, second) -> first.result().isError() ? first : second);
     }
 
-    /** Sends commands that the node executes together; the answer has all their results. */
+    /** Sends commands between {@code MULTI} and {@code EXEC}; the answer contains all their results. */
     synchronized CompletionStage<Answer> transaction(List<Command> commands) {
         List<CompletionStage<Answer>> queued = new ArrayList<>();
         queued.add(dispatch(Command.of("MULTI")));
         commands.forEach(command -> queued.add(dispatch(command)));
         CompletionStage<Answer> done = dispatch(Command.of("EXEC"));
         for (int i = queued.size() - 1; i >= 0; i--) {
-            // If nothing was executed, the first error says why.
+            // If the transaction was not executed, report the first error, which gives the reason.
             done = done.thenCombine(
                     queued.get(i),
                     (end, each) -> isNothingDone(end) && each.result().isError() && each.outcome() != Outcome.UNKNOWN
@@ -97,7 +97,7 @@ final class NodeConnection implements Client {
             return Command.of("RAFT", "READ", "DEFAULT");
         }
         List<Object> words = new ArrayList<>(List.of("READ"));
-        // The node's default can't be had together with an index, so it is the highest level.
+        // RAFT READ can't combine the node's default level with a minimum index, so use the highest level.
         words.add((level == null ? Consistency.HIGH : level).name().toUpperCase(Locale.ROOT));
         if (options.maxStale() != null) {
             words.addAll(List.of("MAXSTALE", options.maxStale().toMillis()));
@@ -118,12 +118,12 @@ final class NodeConnection implements Client {
             if (problem == null) {
                 return Replies.answer(result);
             }
-            close(); // So that it counts as ended from now on.
+            close(); // Makes isOpen() return false at once.
             return Replies.unknown("the connection to " + address + " ended before the reply");
         });
     }
 
-    /** Only what the node says now; {@link HuckClient} has more than one connection to count. */
+    /** Returns the node's index for this connection only; {@link HuckClient} also accounts for earlier connections. */
     @Override
     public long lastIndex() {
         return send("RAFT", "INDEX").toCompletableFuture().join().asLong();
@@ -131,6 +131,6 @@ final class NodeConnection implements Client {
 
     @Override
     public void close() {
-        var unused = wire.closeAsync(); // Nothing to do when it has.
+        var unused = wire.closeAsync(); // Nothing waits for the close to finish.
     }
 }

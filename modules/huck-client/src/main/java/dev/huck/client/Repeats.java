@@ -9,21 +9,21 @@ import java.util.Objects;
 import java.util.function.Predicate;
 
 /**
- * Decides what is sent again after a connection.
+ * Decides which requests are resent after a refusal or a lost connection.
  *
- * <p>A write is repeated only if it was refused, a read always. But commands take effect in their order. So what precedes a
- * write that has taken effect, or may have, comes too late, unless its caller waits for it; and what follows a command that is
- * repeated is repeated with it, if it is a read: it has not seen that one.
+ * <p>A write is retried only if it was refused; a read can always be retried. But commands must take effect in order.
+ * So a request that precedes a write that was, or may have been, executed is not retried, unless its caller blocks on
+ * the reply. A read that follows a retried request is retried too, because the read has not seen that request's effect.
  */
 final class Repeats {
     private Repeats() {}
 
     /**
-     * Finds what to repeat.
+     * Selects the requests to resend.
      *
-     * @param sent all with their answers, in order
-     * @param reads whether a command changes nothing
-     * @return some of them, in order
+     * @param sent the sent requests, in order, each with its answer
+     * @param reads tests whether a request is read-only
+     * @return the requests to resend, in their original order
      */
     static List<Request> of(List<Request> sent, Predicate<Request> reads) {
         int begin = 0;

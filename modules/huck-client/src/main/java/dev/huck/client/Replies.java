@@ -5,11 +5,11 @@ import dev.huck.raft.api.Answer.Outcome;
 import dev.huck.raft.api.Result;
 import java.util.Optional;
 
-/** What a node's reply says about the command and about the leader. */
+/** Classifies a node's reply: whether the command was executed, whether to retry it, and which node is the leader. */
 final class Replies {
     private Replies() {}
 
-    /** Like {@link Answer#of}, but also knows the refusals of nodes that speak to clients of Redis Cluster or Sentinel. */
+    /** Like {@link Answer#of}, and treats the redirects for Redis Cluster and Sentinel clients as refusals. */
     static Answer answer(Result result) {
         return switch (code(result)) {
             case "MOVED", "READONLY" -> refused(result);
@@ -29,7 +29,7 @@ final class Replies {
         return new Answer(new Result.Error("UNKNOWN " + why + ": the command may have been executed"), Outcome.UNKNOWN);
     }
 
-    /** Whether the command was refused for a reason that another node does not have, or that passes by itself. */
+    /** Whether the command was refused for a temporary reason, or for a reason specific to the node that refused it. */
     static boolean isPassing(Answer answer) {
         return answer.outcome() == Outcome.REFUSED
                 && switch (code(answer.result())) {
@@ -38,7 +38,7 @@ final class Replies {
                 };
     }
 
-    /** Whether another node would answer better, and not this one a moment later. */
+    /** Whether the refusal calls for another node, rather than for a later retry on the same node. */
     static boolean isOfWrongNode(Answer answer) {
         return switch (code(answer.result())) {
             case "TRY", "MOVED", "READONLY", "MACHINE" -> true;
@@ -67,7 +67,7 @@ final class Replies {
         return at < words.length && words[at].contains(":") ? Optional.of(words[at]) : Optional.empty();
     }
 
-    /** The first word of an error; empty if this is none. */
+    /** Returns the error code, which is the first word of an error reply; empty if the result is not an error. */
     static String code(Result result) {
         if (!(result instanceof Result.Error error)) {
             return "";

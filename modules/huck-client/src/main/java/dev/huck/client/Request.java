@@ -15,9 +15,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A command on its way, or several that are executed together. */
+/** A command, or a transaction of several commands, that the client has accepted and not yet completed. */
 final class Request {
-    /** What changes how a node treats the connection from then on. */
+    /**
+     * Commands that change the state of a connection. The client rejects them, because it may reconnect at any time.
+     */
     private static final Set<String> CONNECTION_COMMANDS = Set.of(
             "auth",
             "client reply",
@@ -39,12 +41,12 @@ final class Request {
             "watch");
 
     /**
-     * Whether the caller waits for the reply. Then nobody can have sent another command because of this one, and it may be
-     * executed after commands that were sent later.
+     * Whether the caller blocks until the reply arrives. If so, no later command can depend on this request, so the
+     * request may be executed after commands that were sent later.
      */
     final boolean isAwaited;
 
-    /** The last attempt's answer; null while there is none. */
+    /** The answer to the latest attempt; null until that attempt is answered. */
     @Nullable
     Answer answer;
 
@@ -64,20 +66,20 @@ final class Request {
     }
 
     /**
-     * One command.
+     * Creates a request for a single command.
      *
-     * @param deadline by {@link System#nanoTime}
+     * @param deadline when the request times out, on the scale of {@link System#nanoTime}
      */
     static Request of(Command command, ReadOptions options, long deadline, boolean isAwaited) {
         return new Request(List.of(command), false, options, deadline, isAwaited);
     }
 
-    /** Several commands, of which the node executes all or none. */
+    /** Creates a request for a transaction, whose commands are executed all together or not at all. */
     static Request transaction(List<Command> commands, long deadline) {
         return new Request(List.copyOf(commands), true, ReadOptions.DEFAULT, deadline, false);
     }
 
-    /** Why a command of this client can't be sent; empty if it can. */
+    /** Returns an error if the request contains a command that this client does not support; otherwise empty. */
     Optional<Answer> refusal() {
         return commands.stream()
                 .filter(Request::bindsConnection)
@@ -104,7 +106,7 @@ final class Request {
         return isTransaction ? node.transaction(commands) : node.ask(options, commands.get(0));
     }
 
-    /** Whether none of its commands changes anything. */
+    /** Whether all commands of this request are read-only. */
     boolean isRead(Predicate<Command> reads) {
         return commands.stream().allMatch(reads);
     }
@@ -117,7 +119,7 @@ final class Request {
         return future.isDone();
     }
 
-    /** Completes it with the answer that it has. */
+    /** Completes the request with the answer to its latest attempt. */
     void end(Predicate<Command> reads) {
         end(Objects.requireNonNull(answer), reads);
     }
@@ -126,7 +128,10 @@ final class Request {
         future.complete(last);
     }
 
-    /** Completes it with an answer that may leave open what became of it: that is of no interest for a read. */
+    /**
+     * Completes the request with an answer. For a read, an unknown outcome is reported as "not executed", because a
+     * read has no effect.
+     */
     void end(Answer last, Predicate<Command> reads) {
         complete(last.outcome() == Outcome.UNKNOWN && isRead(reads) ? Replies.notDone("no reply in time") : last);
     }

@@ -12,11 +12,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns any reply into a {@link Result}. An error is a result too, also within an array. Lettuce does not tell statuses
- * from byte strings, so both are byte strings.
+ * Converts any RESP reply into a {@link Result}. Errors become results too, also within an array. Lettuce does not
+ * distinguish statuses from bulk strings, so both become bulk strings.
  */
 final class ResultOutput extends CommandOutput<byte[], byte[], Result> {
-    /** The arrays that have begun and not ended, the innermost first. */
+    /** The arrays whose elements are still being read, the innermost first. */
     private final Deque<Elements> open = new ArrayDeque<>();
 
     private record Elements(int size, List<Result> list) {}

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The leader changes while clients work. */
+/** Tests {@code HuckClient} while the leader changes under load. */
 @Tag("ci")
 class FollowTest {
     private static final int THREADS = 3;
@@ -73,13 +73,14 @@ class FollowTest {
     @ParameterizedTest
     @EnumSource(names = {"TRY", "FORWARD"})
     void nobodyNoticesAPlannedChange(Redirect redirect) throws Exception {
-        // Even on a busy machine there is no other change.
+        // The long election timeout prevents unplanned leader changes, even on a busy host.
         try (TestCluster cluster = cluster(redirect, Duration.ofSeconds(2));
                 HuckClient client = HuckClient.connect(cluster.node(0).address())) {
             List<CompletableFuture<Void>> threads = write(client);
             for (int i = 0; i < 3; i++) {
                 awaitMore(threads);
-                // A node that hands over can't tell what becomes of commands that others forwarded to it.
+                // Wait until the client is connected to the leader: a command forwarded during a transfer can have an
+                // unknown outcome.
                 while (!client.call("RAFTSTATE").asString().equals("Leader")) {
                     Thread.sleep(10);
                 }
@@ -93,7 +94,7 @@ class FollowTest {
             threads.forEach(CompletableFuture::join);
             assertEquals(0, unknown.get());
             assertEquals(done.get(), client.call("count").asLong());
-            cluster.killLeader(); // If it were closed, it might wait for a successor for an election timeout.
+            cluster.killLeader(); // A graceful close might wait an election timeout for a successor.
         }
     }
 
@@ -101,7 +102,7 @@ class FollowTest {
     @EnumSource(names = {"TRY", "FORWARD"})
     void aKilledLeaderCostsNoReadAndLosesNoWrite(Redirect redirect) throws Exception {
         try (TestCluster cluster = cluster(redirect);
-                // The only address that it is told is the one that dies first.
+                // The client's only seed is the node that is killed first.
                 HuckClient client =
                         HuckClient.connect(cluster.node(cluster.leader()).address())) {
             long firstTerm = term(cluster);
@@ -116,7 +117,7 @@ class FollowTest {
             isOver.set(true);
             threads.forEach(CompletableFuture::join);
             long count = client.call("count").asLong();
-            long elections = term(cluster) - firstTerm; // Two, and more on a busy machine.
+            long elections = term(cluster) - firstTerm; // Two elections, or more on a busy host.
             assertTrue(unknown.get() <= elections * THREADS, unknown + " unknown in " + elections + " elections");
             assertTrue(
                     count >= done.get() && count <= done.get() + unknown.get(),
@@ -143,7 +144,7 @@ class FollowTest {
                     .elements().stream().map(Result::asLong).toList();
             List<Long> expected = new ArrayList<>();
             for (int i = 0; i < sent; i++) {
-                // What was forwarded to a node that hands over may have been done, and then in its place.
+                // A write with an unknown outcome may have been executed; if so, it must be in order.
                 if (!(replies.get(i).join() instanceof Result.Error error)
                         || (error.message().startsWith("UNKNOWN ") && numbers.contains((long) i))) {
                     expected.add((long) i);

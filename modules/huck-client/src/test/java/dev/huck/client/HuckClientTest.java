@@ -32,11 +32,11 @@ class HuckClientTest {
     @RegisterExtension
     static final TestCluster CLUSTER = TestCluster.of(3, Sums::machine)
             .options(options -> options.redirect(Redirect.FORWARD)
-                    // Clients would go to another leader directly, and not through the relay.
+                    // Prevent elections: the client would connect to a new leader directly, bypassing the proxy.
                     .electionTimeoutMin(Duration.ofSeconds(10))
                     .electionTimeoutMax(Duration.ofSeconds(20)));
 
-    /** A leader that is closed may wait for a successor for an election timeout. */
+    /** Kills the leader, because a graceful close may wait an election timeout for a successor. */
     @AfterAll
     static void stopAtOnce() {
         CLUSTER.killLeader();
@@ -75,7 +75,7 @@ class HuckClientTest {
         }
     }
 
-    /** Lettuce gives statuses as byte strings. */
+    /** Converts statuses to bulk strings, as Lettuce does. */
     private static Result withoutStatus(Result result) {
         if (result instanceof Result.Array array) {
             return new Result.Array(
@@ -153,7 +153,7 @@ class HuckClientTest {
                         .timeout(Duration.ofMillis(200))
                         .build()) {
             String address = "127.0.0.1:" + deaf.getLocalPort();
-            // The address is named once connecting has failed, which may take longer than one command waits.
+            // The error names the address once connecting has failed, which may take longer than one command's timeout.
             String refusal = "";
             for (int i = 0; i < 100 && !refusal.contains(address); i++) {
                 refusal = assertThrows(HuckException.Busy.class, () -> nobody.call("add", 1))
@@ -174,7 +174,7 @@ class HuckClientTest {
         }
     }
 
-    /** An address at which nobody listens as long as the socket is open. */
+    /** Reserves an address at which nothing listens while the socket is open. */
     private static String reserve(Socket socket) throws IOException {
         socket.bind(new InetSocketAddress("127.0.0.1", 0));
         return "127.0.0.1:" + socket.getLocalPort();

@@ -11,7 +11,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Stands between clients and a node, which they know at the relay's address, and does what networks do. */
+/**
+ * A TCP proxy between clients and a node that can lose replies, drop all traffic, or inject bytes. It rewrites the
+ * node's port in replies, so that clients know the node only at the proxy's address.
+ */
 public final class Relay implements AutoCloseable {
     private final ServerSocket port = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     /** The node's port. */
@@ -41,8 +44,8 @@ public final class Relay implements AutoCloseable {
     }
 
     /**
-     * Ends the connection in place of the reply to the next command with this word. That reply must be an integer, by which
-     * it is told from replies that are still on their way to what the client has asked by itself.
+     * Closes the connection instead of forwarding the reply to the next command that contains this word. That reply
+     * must be an integer, which distinguishes it from pending replies to the client's own housekeeping commands.
      */
     public void loseReplyTo(String command) {
         word = command.toUpperCase(Locale.ROOT);
@@ -52,12 +55,12 @@ public final class Relay implements AutoCloseable {
         return lost.get();
     }
 
-    /** From now on passes nothing on, and keeps all connections. */
+    /** Stops forwarding bytes, but keeps all connections open. */
     void fallSilent() {
         isSilent = true;
     }
 
-    /** Waits until no client is connected any more. */
+    /** Waits until all clients have disconnected. */
     void awaitLeft() throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (!clients.stream().allMatch(Socket::isClosed)) {
@@ -96,7 +99,7 @@ public final class Relay implements AutoCloseable {
                     word = "";
                     isAsked.incrementAndGet();
                 }
-                // Both have ports of five digits.
+                // The replacement keeps lengths valid, because both ports have five digits.
                 String passed = replies ? text.replace(node, "" + port.getLocalPort()) : text;
                 to.getOutputStream().write(passed.getBytes(StandardCharsets.ISO_8859_1));
             }
@@ -112,7 +115,7 @@ public final class Relay implements AutoCloseable {
             try {
                 work.run();
             } catch (IOException e) {
-                // One of the two has closed, or the test is over.
+                // The client or the node has closed the connection, or the test is over.
             }
         });
         thread.setDaemon(true);

@@ -11,26 +11,27 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What was sent on a connection, in order, and what of that is sent again. w is a write and r a read; in capitals, somebody
- * waits for it. + is done, - refused, ? unknown, ! refused for good.
+ * Each case lists the requests sent on a connection, in order, and the positions of the requests to resend. w is a
+ * write and r a read; a capital letter means that the caller blocks on the reply. + means answered, - refused, ?
+ * unknown outcome, ! refused permanently.
  */
 class RepeatsTest {
     @ParameterizedTest
     @CsvSource({
         "w+ r+ w+, ''",
         "w+ w- r- w-, 1 2 3",
-        // An unknown write is not repeated, and nothing overtakes it.
+        // A write with an unknown outcome is not retried; the requests after it are.
         "w? r? w-, 1 2",
         "r? w-, 0 1",
-        // Too late: a later write has taken effect, or may have.
+        // A request is not retried if a later write has taken effect, or may have.
         "w- w+ w-, 2",
         "r? w? r?, 2",
         "w- r- w?, ''",
-        // Who waits has not sent the later write because of this one.
+        // A synchronous request is retried anyway, because the later write can't depend on it.
         "W- w+, 0",
         "R? W? R?, 0 2",
         "W? w-, 1",
-        // A read that did not see the write before it.
+        // A read is retried if it did not see the retried write before it.
         "w- r+, 0 1",
         "r+ w- r+, 1 2",
         "w! w-, 1",

@@ -5,7 +5,7 @@ import dev.huck.raft.api.Machine;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A list of numbers: what was added, in order. */
+/** A test state machine that holds a list of numbers, in the order in which they were added. */
 final class Sums {
     private final List<Long> numbers = new ArrayList<>();
 

@@ -16,21 +16,21 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Shows a node's metrics in a registry, beside those of the application:
+ * Publishes a node's metrics in a Micrometer registry, beside the application's own metrics:
  *
  * <pre>{@code
  * HuckMetrics metrics = new HuckMetrics(node);
  * metrics.bindTo(registry);
  * }</pre>
  *
- * <p>Nothing is counted twice: the node counts anyway, and is read when the registry is. In Prometheus the names are those of
- * the node's own {@code /metrics}; elsewhere those of the system, such as {@code huck.has.leader}. Histograms become timers
- * with a count and a sum: Micrometer can't take over buckets.
+ * <p>The meters keep no counts of their own: they read the node's counters when the registry is read. In Prometheus the
+ * names equal those of the node's own {@code /metrics}; other monitoring systems apply their naming conventions, as in
+ * {@code huck.has.leader}. Histograms become timers with a count and a sum, because Micrometer can't import buckets.
  *
  * <p>The registry keeps the node in memory until {@link #close}.
  */
 public final class HuckMetrics implements MeterBinder, AutoCloseable {
-    /** One reading is good for all meters that a registry publishes at a time. */
+    /** How long a reading of the node's metrics is cached, so that one reading serves all meters of one scrape. */
     private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Node node;
@@ -38,13 +38,13 @@ public final class HuckMetrics implements MeterBinder, AutoCloseable {
     private Map<Series, Sample> latest = Map.of();
     private long readAt;
 
-    /** A metric with its labels. */
+    /** A time series: a metric with one set of label values. */
     private record Series(String name, Metric.Type type, String help, Map<String, String> labels) {}
 
     /**
-     * Creates a binder.
+     * Creates a binder for one node's metrics; call {@link #bindTo} to publish them.
      *
-     * @param node the node, which may stop earlier than the registry
+     * @param node the node, which may be closed before the registry is
      */
     public HuckMetrics(Node node) {
         this.node = node;
@@ -70,7 +70,7 @@ public final class HuckMetrics implements MeterBinder, AutoCloseable {
         return latest.getOrDefault(series, new Sample(Map.of(), Double.NaN, List.of()));
     }
 
-    /** Members and commands come and go, and their meters with them. */
+    /** Reads the node's metrics, and adds and removes meters as cluster members and commands appear and disappear. */
     private void read() {
         Map<Series, Sample> now = new HashMap<>();
         for (Metric metric : node.measurements()) {
@@ -91,7 +91,10 @@ public final class HuckMetrics implements MeterBinder, AutoCloseable {
         return true;
     }
 
-    /** The registry appends what its system wants, such as {@code _total}. */
+    /**
+     * Registers a meter without a suffix such as {@code _total}, because the registry appends the suffix that its
+     * monitoring system expects.
+     */
     private Meter register(MeterRegistry registry, Series series) {
         List<Tag> tags = series.labels.entrySet().stream()
                 .map(label -> Tag.of(label.getKey(), label.getValue()))

@@ -1,2 +1,2 @@
-/** A node's metrics in Micrometer. */
+/** Publishes a node's metrics through Micrometer. */
 package dev.huck.metrics;

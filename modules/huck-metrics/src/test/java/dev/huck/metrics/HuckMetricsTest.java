@@ -55,7 +55,7 @@ class HuckMetricsTest {
                 500, registry.get("huck.log.sync.duration").functionTimer().totalTime(TimeUnit.MILLISECONDS), 1e-6);
     }
 
-    /** So that one dashboard is good for both. */
+    /** Equal names let one dashboard work with both sources. */
     @Test
     void prometheusSeesTheNamesOfTheNodesOwnPage() {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
@@ -76,7 +76,7 @@ class HuckMetricsTest {
         assertTrue(text.contains("\nhuck_peer_up{to=\"b:1\"} 0.0\n"), text);
     }
 
-    /** A leader has peers, and a follower none. */
+    /** The set of series changes at run time: a leader has metrics per peer, and a follower has none. */
     @Test
     void metersComeAndGoWithTheirValues() throws InterruptedException {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();

@@ -5,11 +5,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A flag of Uhaha's that Huck has under another name.
+ * A command-line flag of Uhaha (a Go Raft framework) that Huck accepts as an alias for one of its own settings.
  *
- * @param name without dashes
- * @param setting what it sets; null if Huck always works that way
- * @param value the value that it sets
+ * @param name the flag's name without leading dashes
+ * @param setting the setting that the flag sets; null if Huck always behaves as the flag asks
+ * @param value the value that the flag gives to the setting
  */
 record Alias(String name, @Nullable Setting setting, String value) {
     static final List<Alias> ALL = List.of(
@@ -26,7 +26,7 @@ record Alias(String name, @Nullable Setting setting, String value) {
     }
 
     /**
-     * Replaces all aliases by what they set.
+     * Replaces each alias flag by the setting and value that it stands for.
      *
      * @param given all settings by name
      * @throws UsageException if an alias contradicts another setting from the same source

@@ -35,14 +35,14 @@ final class Arguments {
     private final HuckServer server;
     private final Mistakes mistakes = new Mistakes();
     private final Gathered gathered;
-    /** By long name. */
+    /** The values of the settings, by long option name. */
     private final Map<String, Given> given;
 
     /**
-     * Reads all settings. Mistakes in the lines of the configuration file are reported by {@link #options}, with those in
-     * values.
+     * Reads all settings. Syntax errors in the configuration file are reported later by {@link #options}, together with
+     * invalid values.
      *
-     * @throws UsageException for a wrong command line, or a configuration file that can't be read
+     * @throws UsageException if the command line is invalid or the configuration file can't be read
      */
     Arguments(HuckServer server, String[] line, Map<String, String> environment) {
         this.server = server;
@@ -58,32 +58,32 @@ final class Arguments {
         return gathered.asksFor(CommandLineSyntax.VERSION);
     }
 
-    /** Whether only to print what completes the options in a shell. */
+    /** Whether the program should only print a shell completion script. */
     boolean isCompletion() {
         return gathered.asksFor(CommandLineSyntax.COMPLETION);
     }
 
-    /** Whether only to check the settings. */
+    /** Whether the program should only check the settings ({@code --check-config}). */
     boolean isCheck() {
         return gathered.asksFor(CommandLineSyntax.CHECK);
     }
 
-    /** Whether only to print the settings. */
+    /** Whether the program should only print the settings ({@code --print-config}). */
     boolean isPrint() {
         return gathered.asksFor(CommandLineSyntax.PRINT);
     }
 
-    /** Warns of secrets that other users of this machine can read. */
+    /** Warns about secrets that other users of this host can read. */
     void warnOfVisibleSecrets() {
         new VisibleSecrets(gathered.visible(), given).warn();
     }
 
-    /** Runs a step, whose mistakes are reported by {@link #options} with the others. */
+    /** Runs a validation step. Its usage errors are collected, and reported by {@link #options} with all others. */
     void attempt(Runnable step) {
         mistakes.in(step);
     }
 
-    /** Whether to stop once the cluster exists. */
+    /** Whether the program should stop once the node has created or joined its cluster. */
     boolean isInitOnly() {
         Given only = given(Setting.INIT_RUN_QUIT);
         return only != null && only.yes();
@@ -95,9 +95,9 @@ final class Arguments {
     }
 
     /**
-     * Passes the values of the program's own options to the program.
+     * Passes the values of the custom options, which the application declared, to their callbacks.
      *
-     * @throws UsageException for those that it refuses
+     * @throws UsageException if the application rejects a value
      */
     void setOwn() {
         Mistakes own = new Mistakes();
@@ -124,10 +124,10 @@ final class Arguments {
     }
 
     /**
-     * The node's options.
+     * Builds the node's options from the settings.
      *
      * @param backends returns the available log stores; called only if the option is given
-     * @throws UsageException for invalid or contradictory values, and wrong lines of the configuration file
+     * @throws UsageException for invalid or contradictory values, and for invalid lines in the configuration file
      */
     Options options(Supplier<List<String>> backends) {
         Options.Builder options = Options.builder();
@@ -171,8 +171,8 @@ final class Arguments {
     }
 
     /**
-     * Replaces the API's names in a message by those of the options: {@code electionTimeoutMin} by
-     * {@code --election-timeout-min}, or by the line of the file that sets it.
+     * Replaces the Java property names in an error message by option names: {@code electionTimeoutMin} by
+     * {@code --election-timeout-min}, or by the environment variable or configuration file line that sets it.
      */
     private String asOptions(String message) {
         String text = message;
@@ -218,7 +218,9 @@ final class Arguments {
         with(Setting.MAX_CONNECTIONS, value -> options.maxConnections(value.number(1, 1_000_000)));
     }
 
-    /** {@code --forward} is older than {@code --redirect}; the more important source counts. */
+    /**
+     * Combines {@code --redirect} with its older form {@code --forward}; the source with the higher precedence wins.
+     */
     private void redirect(Options.Builder options) {
         Given redirect = given(Setting.REDIRECT);
         Given forward = given(Setting.FORWARD);
@@ -244,7 +246,10 @@ final class Arguments {
         });
     }
 
-    /** A secret, or the file that has it; the more important source counts. */
+    /**
+     * Returns the setting for a secret or the setting for the secret's file, whichever comes from the source with the
+     * higher precedence.
+     */
     @Nullable
     Given secret(Setting itself, Setting inFile) {
         Given secret = given(itself);
@@ -258,7 +263,7 @@ final class Arguments {
         return file.source().compareTo(secret.source()) > 0 ? file : secret;
     }
 
-    /** Combines address and port. If they were set in different places, the port of the more important one counts. */
+    /** Combines {@code --addr} and {@code --port}. If both give a port, the source with the higher precedence wins. */
     private String address() {
         Given addr = given(Setting.ADDR);
         Given port = given(Setting.PORT);
@@ -281,7 +286,10 @@ final class Arguments {
                 .collect(Collectors.joining(","));
     }
 
-    /** A port alone, with a colon or without, means this machine. A host alone has the default port. */
+    /**
+     * Completes a {@code --join} address. A port alone, with or without a colon, means localhost; a host alone gets the
+     * default port.
+     */
     private String member(Given given) {
         String value = given.value().startsWith(":") ? given.value().substring(1) : given.value();
         if (value.matches("\\d+")) {
@@ -293,7 +301,10 @@ final class Arguments {
                 .orElseGet(given::reachable);
     }
 
-    /** One for each node id, so that several nodes can be started in one folder. */
+    /**
+     * Returns the default data directory, whose name contains the node id, so that several nodes can be started in one
+     * folder.
+     */
     private Path defaultDirectory() {
         if (!server.directory.isEmpty()) {
             return Path.of(server.directory);
@@ -306,7 +317,10 @@ final class Arguments {
         return Path.of(id == null ? name : name + "-" + URLEncoder.encode(id.value(), StandardCharsets.UTF_8));
     }
 
-    /** A node that is started without its id would begin again as another one. */
+    /**
+     * Warns if the directory of a node with an id exists here: a node restarted without its id would start as a new,
+     * empty node.
+     */
     private static void warnOfOthers(Path directory) {
         if (Files.exists(directory)) {
             return;

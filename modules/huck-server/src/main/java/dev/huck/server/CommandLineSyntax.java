@@ -25,17 +25,17 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** A program's options as picocli parses and describes them. */
+/** Declares a program's options to picocli, which parses the command line and generates the help text. */
 final class CommandLineSyntax {
     static final String HELP = "help";
     static final String VERSION = "version";
     static final String CHECK = "check-config";
     static final String PRINT = "print-config";
     static final String COMPLETION = "print-completion";
-    /** What the help calls values that nobody may see. */
+    /** The value labels that mark an option as secret, so that its value is never shown. */
     private static final Set<String> SECRETS = Set.of("password", "secret");
 
-    /** Options that make the program do something else than run a node, with their letters and help. */
+    /** Options that make the program do something other than run a node, with their short names and help texts. */
     private static final List<Option> ACTIONS = List.of(
             new Option("", CHECK, "", "check all settings and the files that they name, and exit"),
             new Option("", PRINT, "", "print the settings in force and where each was set, and exit"),
@@ -48,13 +48,16 @@ final class CommandLineSyntax {
     private final Set<String> names;
     private final Set<String> secrets;
 
-    /** An option, whether it is Huck's or the program's. Aliases have no help. */
+    /** A built-in or application-defined option. Aliases have an empty help text. */
     private record Option(String letter, String name, String label, String help) {
         boolean isFlag() {
             return label.isEmpty();
         }
 
-        /** Those with a single dash are as in Finn, and not shown. */
+        /**
+         * Returns the option's names; with {@code all}, also the long name after a single dash, Go style, which the
+         * help does not show.
+         */
         List<String> names(boolean all) {
             List<String> names = new ArrayList<>();
             if (!letter.isEmpty()) {
@@ -83,7 +86,7 @@ final class CommandLineSyntax {
         return names;
     }
 
-    /** The long names of those that are true if they have no value. */
+    /** The long names of the flags, which are true when given without a value. */
     Set<String> flags() {
         return options.stream().filter(Option::isFlag).map(Option::name).collect(Collectors.toSet());
     }
@@ -110,8 +113,8 @@ final class CommandLineSyntax {
     /**
      * Parses a command line.
      *
-     * @param secretApart whether the launcher has taken a secret out of it
-     * @return the values by long name; {@link #HELP} and the other actions if they were asked for
+     * @param secretApart whether the launcher script has removed a secret from the command line
+     * @return the values by long name, including {@link #HELP} and the other actions if they were requested
      * @throws UsageException for unknown options
      */
     Map<String, Given> parse(String[] line, boolean secretApart) {
@@ -153,7 +156,10 @@ final class CommandLineSyntax {
         return given;
     }
 
-    /** Reports an argument, unless it may be a part of a secret that the shell has split. */
+    /**
+     * Builds the error message for an unknown argument. The argument is not quoted if it may be part of a secret that
+     * the shell has split.
+     */
     private String unknown(String argument, boolean afterSecret) {
         if (afterSecret && !argument.startsWith("--")) {
             return "unknown argument, not shown as it may be part of a password; put a password with spaces in quotes";
@@ -163,9 +169,9 @@ final class CommandLineSyntax {
     }
 
     /**
-     * Which setting a mistyped one is closest to, or what else helps.
+     * Suggests the setting whose name is closest to a mistyped name, or else points to {@code --help}.
      *
-     * @param dashes put before the name
+     * @param dashes the prefix for the suggested name
      */
     String meant(String dashes, String unknown) {
         String name = unknown.replaceFirst("^-+", "").toLowerCase(Locale.ROOT);
@@ -176,7 +182,10 @@ final class CommandLineSyntax {
                 .orElse("; --help lists the options");
     }
 
-    /** How many letters must be added, removed or replaced to turn one word into the other. */
+    /**
+     * Returns the Levenshtein distance: how many letters must be added, removed or replaced to turn one word into the
+     * other.
+     */
     private static int distance(String one, String other) {
         int[] row = IntStream.rangeClosed(0, other.length()).toArray();
         for (int i = 1; i <= one.length(); i++) {
@@ -232,7 +241,7 @@ final class CommandLineSyntax {
             OptionSpec.Builder completed = OptionSpec.builder(option.names());
             Setting setting = Setting.named(option.longestName().replaceFirst("^--", ""));
             if (setting != null && choices.containsKey(setting)) {
-                // The script calls the values by the label, which several options share.
+                // The script names its candidate lists after the label, so each option needs a unique label.
                 completed.arity("1").paramLabel(setting.name()).completionCandidates(choices.get(setting));
             } else if (List.of("file", "directory").contains(option.paramLabel())) {
                 completed.type(Path.class);
@@ -295,7 +304,7 @@ final class CommandLineSyntax {
                     .build();
         }
         if (option.name().equals(Setting.JOIN.longName())) {
-            built.type(List.class).auxiliaryTypes(String.class); // may be given several times
+            built.type(List.class).auxiliaryTypes(String.class); // --join may be given several times
         }
         return built.arity("1").paramLabel(option.label()).build();
     }

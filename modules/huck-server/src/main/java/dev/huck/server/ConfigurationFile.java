@@ -8,12 +8,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Settings from a file, one per line: {@code durability medium}, {@code durability = medium} or, as on the command line,
- * {@code --durability=medium}. What follows a {@code #} that begins a line, or comes after a space, is a comment. A value may
- * be quoted, and is taken as it is: a backslash is a backslash.
+ * Parses a configuration file with one setting per line: {@code durability medium}, {@code durability = medium} or, as
+ * on the command line, {@code --durability=medium}. A {@code #} at the start of a line or after a space begins a
+ * comment. A value may be quoted; there are no escape sequences.
  */
 final class ConfigurationFile {
-    /** A colon belongs to an address unless it stands at the name or between spaces: {@code addr :7481}, {@code addr ::1}. */
+    /**
+     * Matches a name and a value. A colon separates them only if it directly follows the name or stands between spaces;
+     * otherwise it is part of an address, as in {@code addr :7481} and {@code addr ::1}.
+     */
     private static final Pattern LINE = pattern("-{0,2}([\\w-]+)(?:(?:\\s*=\\s*|:\\s*|\\s+:\\s+|\\s+)(.*))?");
 
     private static final Pattern COMMENT = pattern("(?:^|\\s)#.*");
@@ -26,17 +29,17 @@ final class ConfigurationFile {
         this.syntax = syntax;
     }
 
-    /** Spaces of all kinds count as such. */
+    /** Compiles a pattern in which {@code \s} matches every kind of Unicode space. */
     private static Pattern pattern(String regex) {
         return Pattern.compile(regex, Pattern.UNICODE_CHARACTER_CLASS | Pattern.DOTALL);
     }
 
     /**
-     * Reads a file.
+     * Reads a configuration file.
      *
-     * @param file the option that names it
-     * @param syntax knows all settings
-     * @param mistakes takes those in the file's lines, with their numbers
+     * @param file the setting whose value is the file's path
+     * @param syntax the definitions of all settings
+     * @param mistakes collects the errors in the file, with their line numbers
      * @return the values by name
      * @throws UsageException if the file can't be read
      */
@@ -61,7 +64,7 @@ final class ConfigurationFile {
         }
         String name = setting.group(1).toLowerCase(Locale.ROOT).replace('_', '-');
         if (!syntax.names().contains(name)) {
-            // Without the value: it may be a password.
+            // The message omits the value, which may be a password.
             throw new UsageException(place + ": unknown setting '" + setting.group(1) + "'" + syntax.meant("", name));
         }
         if (name.equals(Setting.CONFIG.longName())) {
@@ -93,10 +96,10 @@ final class ConfigurationFile {
     }
 
     /**
-     * A value without its quotes and the comment after it. A quote within the value needs no escape.
+     * Strips the quotes and the trailing comment from a value. A quote within the value needs no escape.
      *
-     * @param written what follows the name
-     * @return empty if quotes don't match
+     * @param written the rest of the line after the setting's name
+     * @return the value; empty if the quotes don't match
      */
     private static Optional<String> value(String written) {
         if (!isQuoted(written)) {
@@ -123,9 +126,9 @@ final class ConfigurationFile {
     }
 
     /**
-     * A value as it is to stand in a file.
+     * Formats a value for a configuration file, with quotes if it needs them.
      *
-     * @return empty if no file can hold it, such as one with a line break
+     * @return empty if the file format can't represent the value, for example because it contains a line break
      */
     static Optional<String> written(String value) {
         for (String form : new String[] {value, '"' + value + '"', "'" + value + "'"}) {

@@ -17,12 +17,12 @@ final class Environment {
     }
 
     /**
-     * Decodes the environment variables with the system's charset. Up to Java 17, Java uses that of
-     * {@code -Dfile.encoding}.
+     * Decodes the environment variables again with the operating system's charset. Up to Java 17, the JVM decodes them
+     * with the charset of {@code -Dfile.encoding}.
      *
      * @param read the variables as decoded by Java
      * @param in the charset that Java used
-     * @param natively the system's
+     * @param natively the operating system's charset
      */
     static Map<String, String> asTheSystemHasThem(Map<String, String> read, Charset in, Charset natively) {
         return in.equals(natively)

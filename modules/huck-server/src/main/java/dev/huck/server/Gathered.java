@@ -8,26 +8,29 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * All settings as text, each from the source that counts.
+ * The text value of every setting, each taken from the source with the highest precedence.
  *
- * @param settings by long name
- * @param actions what the program is to do instead of running a node
- * @param visible secrets that everybody on the machine can read in the list of processes
+ * @param settings the values by long option name
+ * @param actions the requested actions, such as {@code help}, that replace running a node
+ * @param visible the names of the secrets that every user of the host can read in the process list
  */
 record Gathered(Map<String, Given> settings, Set<String> actions, List<String> visible) {
     private static final String VARIABLE = "HUCK_";
-    /** Variables in which the launcher hands on secrets of the command line. */
+    /**
+     * The prefix of the environment variables in which the launcher script passes secrets that it removed from the
+     * command line.
+     */
     private static final String HANDED_ON = "HUCK_ARGUMENT_";
 
-    /** These must work whatever is in the configuration file. */
+    /** The actions that must work even if the configuration file is invalid. */
     private static final Set<String> WITHOUT_FILE =
             Set.of(CommandLineSyntax.HELP, CommandLineSyntax.VERSION, CommandLineSyntax.COMPLETION);
 
     /**
-     * Reads them.
+     * Reads the settings from the command line, the environment and the configuration file.
      *
-     * @param mistakes takes those in the lines of the configuration file, and in values
-     * @throws UsageException for a wrong command line, or a configuration file that can't be read
+     * @param mistakes collects the errors in the configuration file and in values
+     * @throws UsageException if the command line is invalid or the configuration file can't be read
      */
     static Gathered from(CommandLineSyntax syntax, String[] line, Map<String, String> environment, Mistakes mistakes) {
         Map<String, Given> handedOn = handedOn(syntax, environment);
@@ -73,8 +76,8 @@ record Gathered(Map<String, Given> settings, Set<String> actions, List<String> v
     }
 
     /**
-     * Rejects values with characters that the locale can't represent. Java replaces them, so the directory or id would
-     * be a different one.
+     * Rejects values with characters that the locale can't represent. Java replaces such characters, so the node would
+     * use the wrong directory or id.
      */
     private static Given readable(Given given) {
         if (given.value().indexOf('\uFFFD') >= 0) {

@@ -19,17 +19,17 @@ import java.util.stream.Collectors;
 record Given(String name, String value, Source source, boolean secret) {
     private static final Pattern AMOUNT = Pattern.compile("(\\d{1,15})\\s*([a-z]*)");
 
-    /** Creates a value that may be shown. */
+    /** Creates a value that is not secret. */
     Given(String name, String value, Source source) {
         this(name, value, source, false);
     }
 
-    /** The same setting with another value, or a part of this one. */
+    /** Returns a copy with another value, such as one element of a list. */
     Given with(String other) {
         return new Given(name, other, source, secret);
     }
 
-    /** The option, the variable, or the file and its line. */
+    /** Where the value was set: the option, the environment variable, or the file and line number. */
     String place() {
         return source == Source.FILE ? name.substring(0, name.lastIndexOf(": ")) : name;
     }
@@ -57,13 +57,13 @@ record Given(String name, String value, Source source, boolean secret) {
                         .collect(Collectors.joining(", ")));
     }
 
-    /** A host, a port, or both. */
+    /** Parses a host, a port, or both. */
     HostPort hostOrPort() {
         return HostPort.parse(value)
                 .orElseThrow(() -> refused("host, :port or host:port is needed, with a port up to 65535"));
     }
 
-    /** An address at which others reach a node. */
+    /** Parses an address that must have both a host and a port. */
     String reachable() {
         return HostPort.parse(value)
                 .filter(HostPort::isComplete)

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Turns a state machine into a program, with options, environment variables, a configuration file, help, logs and exit
- * codes:
+ * Turns a state machine into a server program, with command-line options, environment variables, a configuration file,
+ * help, logging and exit codes:
  *
  * <pre>{@code
  * public static void main(String[] arguments) {
@@ -21,10 +21,14 @@ import java.util.function.Supplier;
  *
  * <p>{@code --help} lists the options. A setting called {@code --election-timeout-min} can also be given as the
  * environment variable {@code HUCK_ELECTION_TIMEOUT_MIN}, or as a line {@code election-timeout-min 600ms} in the file
- * that {@code --config} names. The command line takes precedence over the environment, and that over the file.
+ * that {@code --config} names. The command line takes precedence over the environment, and the environment over the
+ * file.
  */
 public final class HuckServer {
-    /** The last three are environment variables of the launchers. */
+    /**
+     * Names that custom options must not use. The last three would collide with environment variables of the launcher
+     * scripts.
+     */
     private static final Set<String> RESERVED = Set.of(
             "help",
             "version",
@@ -45,7 +49,7 @@ public final class HuckServer {
     Consumer<Options.Builder> defaults = nothing -> {};
     Runnable check = () -> {};
 
-    /** An option of the program itself. */
+    /** An option that the application declares in addition to Huck's options. */
     record OwnOption(String name, String label, String help, Consumer<String> value) {}
 
     private HuckServer(String name, Supplier<? extends Machine> machine) {
@@ -55,10 +59,10 @@ public final class HuckServer {
     }
 
     /**
-     * Defines a program.
+     * Defines a server program for a state machine.
      *
-     * @param name its name in help and error messages, such as {@code ticket}
-     * @param machine creates an empty machine; called again whenever a snapshot is restored
+     * @param name the program's name in help and error messages, such as {@code ticket}
+     * @param machine creates an empty state machine; called again whenever a snapshot is restored
      * @return the program; call {@link #run}
      */
     public static HuckServer of(String name, Supplier<? extends Machine> machine) {
@@ -67,7 +71,7 @@ public final class HuckServer {
 
     /**
      * Sets the version that {@code --version} and the command {@code VERSION} show. Default: the version of the module
-     * or jar that the machine's supplier is in, or 0.0.0 if that has none.
+     * or jar that contains the state machine's supplier, or 0.0.0 if that module or jar has no version.
      *
      * @param text the version
      * @return this
@@ -91,7 +95,7 @@ public final class HuckServer {
     /**
      * Sets the default port.
      *
-     * @param number 7481 if this is not called
+     * @param number the port; 7481 if this method is not called
      * @return this
      */
     public HuckServer port(int number) {
@@ -112,7 +116,7 @@ public final class HuckServer {
     }
 
     /**
-     * Sets other defaults of the node. The user's settings take precedence.
+     * Changes the defaults of the node's options. The user's settings take precedence over these defaults.
      *
      * @param change sets the defaults, except for address and directory
      * @return this
@@ -123,10 +127,10 @@ public final class HuckServer {
     }
 
     /**
-     * Adds a check of the program's own options together, such as one that is required.
+     * Sets a check that validates the custom options as a whole, for example that a required option was given.
      *
-     * @param all called after all options have their values. Throws an {@link IllegalArgumentException} to refuse them;
-     *     the message is shown to the user
+     * @param all called after all options have their values. It throws an {@link IllegalArgumentException} to reject
+     *     the values; the message is shown to the user
      * @return this
      */
     public HuckServer check(Runnable all) {
@@ -135,17 +139,16 @@ public final class HuckServer {
     }
 
     /**
-     * Adds an option of the program's own. Like the others, it can also be set in the environment and in the
-     * configuration file.
+     * Adds a custom option. Like Huck's options, it can also be set in the environment and in the configuration file.
      *
-     * <p>Nodes may be started with different values, so the machine's results must not depend on it.
+     * <p>Nodes may be started with different values, so the state machine's results must not depend on the option.
      *
      * @param option the long name without dashes, such as {@code max-tickets}
-     * @param label what the value is, for the help; empty for a flag, whose value is {@code true} or {@code false}. The value of
-     *     a {@code password} or {@code secret} is never shown
-     * @param help one sentence
-     * @param value called with the value, if there is one, before the node starts. Throws an
-     *     {@link IllegalArgumentException} to refuse it; the message is shown to the user
+     * @param label the placeholder for the value in the help; empty for a flag, whose value is {@code true} or
+     *     {@code false}. A value with the label {@code password} or {@code secret} is never shown
+     * @param help the option's description in the help, one sentence
+     * @param value called with the option's value, if one was given, before the node starts. It throws an
+     *     {@link IllegalArgumentException} to reject the value; the message is shown to the user
      * @return this
      */
     public HuckServer option(String option, String label, String help, Consumer<String> value) {
@@ -162,9 +165,10 @@ public final class HuckServer {
     }
 
     /**
-     * Runs a node until the process is asked to stop, and ends the process. Exit codes: 0 stopped as requested, 1 can't
-     * start, or its directory was deleted or moved while it ran, 2 invalid arguments, 3 failed while running or could not
-     * join in time. A supervisor should restart it after 3.
+     * Runs a node until the process is asked to stop, and then exits the process. The exit code is 0 if the node
+     * stopped as requested; 1 if it can't start, or its directory was deleted or moved while it ran; 2 for invalid
+     * arguments; 3 if it failed while running or could not join in time. A supervisor should restart the process after
+     * exit code 3.
      *
      * @param arguments the command line
      */

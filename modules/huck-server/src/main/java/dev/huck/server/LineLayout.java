@@ -10,7 +10,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 
-/** Log lines in Redis's format: process id, time, a character for the level, and the message. */
+/** Formats log lines as Redis does: process id, time, a character for the level, and the message. */
 final class LineLayout extends LayoutBase<ILoggingEvent> {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
                     "dd MMM yyyy HH:mm:ss.SSS", Locale.ENGLISH)

@@ -7,15 +7,15 @@ import java.util.stream.Collectors;
 
 /** Redis's log levels, with Uhaha's names as aliases. */
 enum LogLevel {
-    /** Nothing. */
+    /** Logs nothing. */
     QUIET("silent"),
-    /** Problems that need attention. */
+    /** Logs problems that need attention. */
     WARNING("warn"),
-    /** Important events. */
+    /** Also logs important events. */
     NOTICE("info"),
-    /** Details. */
+    /** Also logs details. */
     VERBOSE("verb"),
-    /** Everything. */
+    /** Logs everything. */
     DEBUG("debug");
 
     private final String alias;

@@ -7,10 +7,10 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
-/** The log level, for {@code CONFIG SET}. */
+/** Makes the log level changeable at run time, with {@code CONFIG SET loglevel}. */
 public final class LogLevelSetting implements LiveSetting {
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by {@link java.util.ServiceLoader}. */
     public LogLevelSetting() {}
 
     @Override

@@ -25,7 +25,7 @@ final class Logging {
         // From libraries, log only warnings and errors.
         context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)
                 .setLevel(wanted == LogLevel.QUIET ? Level.OFF : Level.WARN);
-        // Ratis warns of what it tries again.
+        // Ratis logs a warning for every retry, so only its errors are logged.
         context.getLogger("org.apache.ratis").setLevel(wanted == LogLevel.QUIET ? Level.OFF : Level.ERROR);
         context.getLogger("dev.huck").setLevel(wanted.level());
     }

@@ -4,15 +4,15 @@ import dev.huck.raft.api.Machine;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 
-/** The program {@code bin/huck-server}, which runs a state machine, or a program, whose jar is on the path. */
+/** The main class of {@code bin/huck-server}, which runs a state machine or a program from a jar on the class path. */
 public final class Main {
     private Main() {}
 
     /**
      * Runs a node until the process is stopped.
      *
-     * @param arguments a class, and options. The class is a state machine with a public constructor without parameters, or
-     *     has a {@code main} method
+     * @param arguments a class name, followed by options. The class either is a state machine with a public no-argument
+     *     constructor, or has a {@code main} method
      */
     public static void main(String[] arguments) {
         try {

@@ -3,7 +3,7 @@ package dev.huck.server;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects what is wrong with the settings, so that all of it is reported at once. */
+/** Collects the errors in the settings, so that all of them are reported at once. */
 final class Mistakes {
     private final List<String> found = new ArrayList<>();
 
@@ -11,7 +11,7 @@ final class Mistakes {
         found.add(message);
     }
 
-    /** Runs a step, and goes on after it if it finds a mistake. */
+    /** Runs a validation step, and records its {@code UsageException} instead of propagating it. */
     void in(Runnable step) {
         try {
             step.run();
@@ -21,9 +21,9 @@ final class Mistakes {
     }
 
     /**
-     * Ends the search.
+     * Throws the collected errors, if there are any.
      *
-     * @throws UsageException with a line for each mistake, if there was any
+     * @throws UsageException with one line for each error
      */
     void report() {
         if (!found.isEmpty()) {

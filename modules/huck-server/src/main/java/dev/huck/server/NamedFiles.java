@@ -15,7 +15,9 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 
-/** What {@code --check-config} looks at beside the settings themselves: the files, folders and addresses that they name. */
+/**
+ * Implements the part of {@code --check-config} that checks the files, directories and addresses named by the settings.
+ */
 final class NamedFiles {
     private final Arguments arguments;
     private final Options options;
@@ -26,9 +28,9 @@ final class NamedFiles {
     }
 
     /**
-     * Looks at all of them. Changes nothing and opens no port, so that a running node does not matter.
+     * Runs all checks. Changes nothing and opens no port, so it is safe while the node is running.
      *
-     * @throws UsageException with a line for each mistake
+     * @throws UsageException with one line for each error
      */
     static void check(Arguments arguments, Options options) {
         NamedFiles files = new NamedFiles(arguments, options);
@@ -66,7 +68,10 @@ final class NamedFiles {
         }
     }
 
-    /** Whether the node could listen there. The port may be in use by the node that the settings are for. */
+    /**
+     * Checks that the node could listen on its address. The port is not tried, because the running node may be using
+     * it.
+     */
     private void address() {
         String host = HostPort.parse(options.address()).orElseThrow().host();
         try {
@@ -97,7 +102,7 @@ final class NamedFiles {
         void at(Pem file) throws GeneralSecurityException;
     }
 
-    /** Looks at a file for TLS, if a setting names one, as the node does when it starts. */
+    /** Checks a TLS file, if the setting names one, in the same way as the node does when it starts. */
     private void look(Setting setting, Look look) {
         Given given = arguments.given(setting);
         if (given == null) {

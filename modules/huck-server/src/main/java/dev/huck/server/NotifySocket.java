@@ -14,19 +14,20 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The socket at which systemd wants to be told how a service is. Java has none of this kind, but Netty does, which the transport
- * brings. Not used by programs that run elsewhere, where Netty may be missing.
+ * The Unix datagram socket on which systemd receives a service's status notifications. The JDK has no such socket type,
+ * so this class uses Netty, which comes with the transport. The class is loaded only under systemd, because Netty may
+ * be missing elsewhere.
  */
 final class NotifySocket implements AutoCloseable {
     private final EventLoopGroup thread;
     private final Channel channel;
 
     /**
-     * Connects to it.
+     * Connects to systemd's socket.
      *
-     * @param name a path, or a name that begins with {@code @}
+     * @param name a path, or an abstract socket name that begins with {@code @}
      */
-    @SuppressWarnings("deprecation") // Netty 4.1, with which the transport works too, has only this
+    @SuppressWarnings("deprecation") // Netty 4.1, which the transport also supports, has only the deprecated event loop group
     NotifySocket(String name) throws Exception {
         thread = new EpollEventLoopGroup(1, new DefaultThreadFactory("huck-systemd", true));
         try {
@@ -43,23 +44,23 @@ final class NotifySocket implements AutoCloseable {
         }
     }
 
-    /** Runs a task again and again, on the thread that also sends. */
+    /** Runs a task periodically on the socket's thread. */
     void every(long millis, Runnable task) {
         thread.scheduleAtFixedRate(task, 0, millis, TimeUnit.MILLISECONDS).addListener(future -> {});
     }
 
-    /** Sends assignments, one per line. Any thread; does not wait. */
+    /** Sends {@code NAME=value} assignments, one per line. May be called from any thread; does not block. */
     void send(String assignments) {
         channel.writeAndFlush(Unpooled.copiedBuffer(assignments, StandardCharsets.UTF_8))
                 .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // a daemon thread, which ends by itself
+    @SuppressWarnings("FutureReturnValueIgnored") // the thread is a daemon and ends by itself
     private void stop() {
         thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
 
-    /** Sends what is still waiting. */
+    /** Sends the queued notifications, waiting up to a second, and closes the socket. */
     @Override
     public void close() {
         channel.close().awaitUninterruptibly(1_000);

@@ -15,11 +15,15 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The settings in force, as {@code --print-config} shows them: a configuration file with which another start gives the same
- * node. Defaults are comments, so that they may change with the next version; so are secrets, so that no file sets a false one.
+ * Formats the effective settings for {@code --print-config}, as a configuration file that would start an identical
+ * node. Defaults are printed as comments, so that a later version can change them. Secrets are replaced by comments, so
+ * that the file does not set a wrong secret.
  */
 final class PrintedSettings {
-    /** Combined with others, which are printed: the port with the address, and the older name with the newer. */
+    /**
+     * Settings without a line of their own: {@code port} is printed within {@code addr}, {@code forward} as
+     * {@code redirect}, and {@code config} not at all.
+     */
     private static final Set<Setting> COMBINED = Set.of(Setting.PORT, Setting.FORWARD, Setting.CONFIG);
 
     private static final Map<Setting, Setting> FILES_OF_SECRETS = Map.of(
@@ -54,7 +58,9 @@ final class PrintedSettings {
         return text.toString();
     }
 
-    /** Of a secret and the file that has it, one counts. */
+    /**
+     * Whether the setting applies. If both a secret and a file for that secret are set, only one of the two applies.
+     */
     private boolean isInForce(Setting setting) {
         for (Map.Entry<Setting, Setting> pair : FILES_OF_SECRETS.entrySet()) {
             Given counts = arguments.secret(pair.getKey(), pair.getValue());
@@ -79,7 +85,7 @@ final class PrintedSettings {
         }
     }
 
-    /** A setting that two options make. */
+    /** Prints a value that results from two options, with the origins of both. */
     private void combined(Setting setting, @Nullable Given given, Setting other, String value) {
         String places = Stream.of(Optional.ofNullable(given), Optional.ofNullable(arguments.given(other)))
                 .flatMap(Optional::stream)
@@ -115,7 +121,7 @@ final class PrintedSettings {
         return "  # " + where.replaceAll("\\R", " ") + "\n";
     }
 
-    /** What the node's options say where nobody has set something; null if they say nothing. */
+    /** Returns the default value of a setting, read from the node's options; null if the setting has no default. */
     private @Nullable String standard(Setting setting) {
         if (setting == Setting.LOGLEVEL) {
             return arguments.logLevel().toString();
@@ -125,7 +131,7 @@ final class PrintedSettings {
                 Method method = Options.class.getMethod(getter);
                 return text(method.invoke(options), getter.endsWith("Bytes"));
             } catch (NoSuchMethodException e) {
-                // The other name, or none: it is not a property of the node.
+                // Try the other getter name. If neither exists, the setting is not a property of Options.
             } catch (IllegalAccessException | InvocationTargetException e) {
                 throw new IllegalStateException(e);
             }
@@ -138,7 +144,7 @@ final class PrintedSettings {
             return optional.map(there -> text(there, bytes)).orElse(null);
         }
         if (value.equals(0) || value.equals("")) {
-            return null; // The newest, or no limit: what can't be set as a number.
+            return null; // Zero or empty means "newest" or "unlimited", which can't be written as a value.
         }
         if (value instanceof Duration time) {
             return time(time.toMillis());
@@ -156,7 +162,7 @@ final class PrintedSettings {
         return unit(bytes, new TreeMap<>(Map.of(1L, "b", 1L << 10, "kb", 1L << 20, "mb", 1L << 30, "gb")));
     }
 
-    /** In the largest unit that gives a whole number. */
+    /** Formats an amount in the largest unit that gives a whole number. */
     private static String unit(long amount, NavigableMap<Long, String> units) {
         for (Map.Entry<Long, String> unit : units.descendingMap().entrySet()) {
             if (amount != 0 && amount % unit.getKey() == 0) {

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One run of a {@link HuckServer}: reads the arguments, opens a node and waits for its end. */
+/** One run of a {@link HuckServer}: parses the arguments, opens a node and waits until the node stops. */
 final class Program {
     private static final Logger LOG = LoggerFactory.getLogger(Program.class);
 
@@ -34,9 +34,12 @@ final class Program {
     static final int CANNOT_START = 1;
     static final int CALLED_WRONGLY = 2;
     static final int FAILED = 3;
-    /** No exit code: the node has stopped so as to join a cluster when it is opened again. */
+    /** Not an exit code: the node stopped because it was invited to a cluster, which it joins when it is reopened. */
     private static final int INVITED = -1;
-    /** How long a node may take to stop, besides handing over. Longer than it waits for a disk that hangs. */
+    /**
+     * How long a node may take to stop, in addition to a leadership transfer. Longer than the node waits for a hanging
+     * disk.
+     */
     private static final Duration STOPPING = Duration.ofSeconds(60);
 
     private final HuckServer server;
@@ -45,7 +48,7 @@ final class Program {
     private final PrintStream err;
     private final BiFunction<Options, Supplier<? extends Machine>, Node> opener;
     private final AtomicBoolean ending = new AtomicBoolean();
-    /** Made in advance, as there is no memory for it when it is needed. */
+    /** The out-of-memory message, allocated in advance because allocation may fail when the message is needed. */
     private final byte[] noMemory;
 
     private boolean hasOpened;
@@ -66,7 +69,7 @@ final class Program {
                 .getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Runs and returns the exit code. */
+    /** Runs the program and returns its exit code. */
     int run(String[] line) {
         try {
             Arguments arguments = new Arguments(server, line, environment);
@@ -99,7 +102,7 @@ final class Program {
         }
     }
 
-    /** Finds as many mistakes as it can before it reports them. */
+    /** Builds the node's options, collecting as many usage errors as possible before reporting them. */
     private static Options options(Arguments arguments) {
         Logging.configure(LogLevel.NOTICE);
         arguments.attempt(() -> Logging.configure(arguments.logLevel()));
@@ -109,7 +112,7 @@ final class Program {
         return arguments.options(Program::backends);
     }
 
-    /** Huck's own programs have Huck's version. */
+    /** Returns the text for {@code --version}. Programs that ship with Huck show only Huck's version. */
     private String version() {
         String huck = versionOf(Program.class);
         return server.version.equals(huck)
@@ -129,14 +132,14 @@ final class Program {
             if (!hasOpened) {
                 throw e;
             }
-            // If it ended only this thread, the node's threads could keep the process alive.
+            // If the error ended only this thread, the node's threads could keep the process alive.
             ending.set(true);
             complainOf(e);
             return FAILED;
         }
     }
 
-    /** Works without memory, too. */
+    /** Prints a fatal error, even if the heap is exhausted. */
     private void complainOf(Error error) {
         try {
             complain(
@@ -181,7 +184,7 @@ final class Program {
             node.awaitClose();
             return STOPPED;
         } catch (HuckException.StartFailed e) {
-            complain("can't start: " + plain(e)); // it listened, but could not join
+            complain("can't start: " + plain(e)); // the node was listening, but could not join
             return e.getCause() instanceof TimeoutException ? FAILED : CANNOT_START;
         } catch (HuckException e) {
             if (String.valueOf(e.getMessage()).startsWith("INVITED ") && withdraw(stopper)) {
@@ -190,7 +193,7 @@ final class Program {
             if (!ending.get()) {
                 complain("stopped: " + plain(e));
             }
-            // Without its directory the next start would create another cluster, and serve that.
+            // If the directory is gone, a restart would create and serve a new, empty cluster, so do not ask for one.
             return hasData && !hasData(options) ? CANNOT_START : FAILED;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -213,7 +216,9 @@ final class Program {
         return Providers.all(Engine.class).stream().anyMatch(engine -> engine.existsIn(options.directory()));
     }
 
-    /** Waits until the node is a member with the role that it is to have, or has stopped. */
+    /**
+     * Waits until the node is a member with its configured role, or has stopped. Returns false after the join timeout.
+     */
     private static boolean isMember(Node node, Options options) throws InterruptedException {
         long began = System.nanoTime();
         do {
@@ -248,7 +253,7 @@ final class Program {
         }
     }
 
-    /** Closes a node, but does not wait for ever. Returns the exit code. */
+    /** Closes a node, waiting at most the given timeout. Returns the exit code. */
     int close(Node node, Duration patience) {
         AtomicInteger code = new AtomicInteger(FAILED);
         Thread closer = new Thread(

@@ -108,7 +108,7 @@ enum Setting {
         return "HUCK_" + name();
     }
 
-    /** The name in {@code Options}. */
+    /** The name of the corresponding property in {@code Options}. */
     String property() {
         StringBuilder property = new StringBuilder();
         for (String word : longName().split("-")) {
@@ -140,7 +140,7 @@ enum Setting {
                 .orElse(null);
     }
 
-    /** The name without dashes in front, as in a configuration file. */
+    /** The name without leading dashes, as in a configuration file. */
     String longName() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

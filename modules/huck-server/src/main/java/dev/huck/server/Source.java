@@ -1,6 +1,6 @@
 package dev.huck.server;
 
-/** Where a setting was made. Later ones take precedence. */
+/** Where a setting's value comes from. Later constants take precedence over earlier ones. */
 enum Source {
     /** The configuration file. */
     FILE,

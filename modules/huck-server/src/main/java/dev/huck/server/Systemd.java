@@ -10,9 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd how the node is, if that started it with {@code Type=notify}. The node counts as started once it serves, so that
- * {@code systemctl restart} on one machine after the other is a rolling restart; or after a while without a leader, as the
- * first nodes of a stopped cluster must not wait for the others.
+ * Reports the node's status to systemd, if systemd started the node with {@code Type=notify}. The node is reported as
+ * ready once it serves requests, so that {@code systemctl restart} on one host after the other is a rolling restart. It
+ * is also reported as ready after a timeout without a leader, because the first nodes of a stopped cluster must not
+ * wait for the others.
  */
 final class Systemd implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Systemd.class);
@@ -23,10 +24,13 @@ final class Systemd implements AutoCloseable {
 
     private volatile @Nullable Node node;
     private volatile boolean stopping;
-    /** Socket's thread only. */
+    /** Accessed only on the socket's thread. */
     private long listeningSince;
 
-    /** How often in a row it has looked as if the node served: the first time, it may not know yet what it lacks. */
+    /**
+     * The number of consecutive polls in which the node seemed caught up. One poll is not enough, because the node may
+     * not yet know the commit index.
+     */
     private int serves;
 
     private boolean ready;
@@ -38,16 +42,16 @@ final class Systemd implements AutoCloseable {
         this.patienceNanos = patience.toNanos();
     }
 
-    /** Connects to systemd; does nothing elsewhere. */
+    /** Connects to systemd. If the process does not run under systemd, the returned notifier does nothing. */
     static Systemd of(Map<String, String> environment) {
         return of(environment, Duration.ofSeconds(1), Duration.ofSeconds(20));
     }
 
     /**
-     * The same.
+     * Connects to systemd, with the given poll interval and timeout.
      *
-     * @param every how often to look at the node
-     * @param patience how long a node that listens may be without a leader before it counts as started
+     * @param every how often to poll the node's status
+     * @param patience how long a listening node may be without a leader before it is reported as ready
      */
     static Systemd of(Map<String, String> environment, Duration every, Duration patience) {
         String name = environment.getOrDefault("NOTIFY_SOCKET", "");
@@ -64,12 +68,12 @@ final class Systemd implements AutoCloseable {
         return systemd;
     }
 
-    /** The node listens. */
+    /** Records that the node has been opened and is listening. */
     void listening(Node opened) {
         node = opened;
     }
 
-    /** The node was asked to stop. */
+    /** Notifies systemd that the node was asked to stop. */
     void stopping() {
         stopping = true;
         if (socket != null) {
@@ -83,7 +87,7 @@ final class Systemd implements AutoCloseable {
             return;
         }
         if (opened == null) {
-            // Checking a long log takes its time; systemd would end the node as one that hangs.
+            // Checking a long log is slow. Extend the start timeout, or systemd would kill the node as hanging.
             tell("reading its log", "EXTEND_TIMEOUT_USEC=" + Math.max(30_000, 10 * every) * 1_000 + "\n");
             return;
         }
@@ -108,7 +112,7 @@ final class Systemd implements AutoCloseable {
         tell(opened.address() + (now.role() == Role.LEADER ? " leads" : " " + led), news);
     }
 
-    /** Sends a status that is new, and what else there is to say. */
+    /** Sends the status text and further assignments, unless the text is unchanged and there are no assignments. */
     private void tell(String text, String news) {
         if (socket != null && !(text.equals(status) && news.isEmpty())) {
             status = text;

@@ -11,14 +11,14 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/** Text files that a setting names, as people and their editors save them. */
+/** Reads text files that settings name, tolerating the encodings and invisible characters that editors produce. */
 final class TextFile {
     private TextFile() {}
 
     /**
-     * Reads a secret, which stands alone in the first line.
+     * Reads a secret from a file that must contain exactly one line.
      *
-     * @throws UsageException if it can't be read, is empty, or more follows
+     * @throws UsageException if the file can't be read, its first line is empty, or it has more lines
      */
     static String firstLine(Given file) {
         String text = text(file);
@@ -33,9 +33,9 @@ final class TextFile {
     }
 
     /**
-     * Reads a file.
+     * Reads a whole file as text.
      *
-     * @throws UsageException if it can't be read, or is not text
+     * @throws UsageException if the file can't be read, or is not valid text
      */
     static String text(Given file) {
         byte[] bytes;
@@ -57,7 +57,7 @@ final class TextFile {
         return text.toString().startsWith("\uFEFF") ? text.toString().substring(1) : text.toString();
     }
 
-    /** By its byte order mark, which some editors write, or the zeros of letters that take two bytes; else UTF-8. */
+    /** Detects UTF-16 by its byte order mark or by a zero byte in the first character; otherwise assumes UTF-8. */
     private static Charset charset(byte[] bytes) {
         int first = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);
         if (first == 0xfeff || (first > 0 && first < 0x100)) {
@@ -68,7 +68,10 @@ final class TextFile {
                 : StandardCharsets.UTF_8;
     }
 
-    /** Without white space at its ends, and what looks like it: editors and web pages put hard and narrow spaces into text. */
+    /**
+     * Strips white space and invisible characters from both ends of a line. Editors and web pages insert no-break and
+     * zero-width spaces into text.
+     */
     static String trimmed(String line) {
         int begin = 0;
         int end = line.length();

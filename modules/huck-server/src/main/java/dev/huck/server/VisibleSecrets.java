@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Secrets that other users of this machine can read.
+ * Warns about secrets that other users of this host can read, in the process list or in world-readable files.
  *
- * @param arguments names of those on the command line of this process: the launchers in bin hide them, but a program that is
- *     started with {@code java} can't
+ * @param arguments the names of the secrets on this process's command line. The launchers in {@code bin} hide secrets,
+ *     but a program that is started directly with {@code java} can't
  * @param given all settings
  */
 record VisibleSecrets(List<String> arguments, Map<String, Given> given) {
@@ -57,7 +57,7 @@ record VisibleSecrets(List<String> arguments, Map<String, Given> given) {
         try {
             return Files.getPosixFilePermissions(Path.of(file)).contains(PosixFilePermission.OTHERS_READ);
         } catch (IOException | InvalidPathException | UnsupportedOperationException e) {
-            return false; // If it is missing, that is reported elsewhere. On Windows, nothing is said.
+            return false; // A missing file is reported elsewhere. Windows has no POSIX permissions, so there is no warning there.
         }
     }
 }

@@ -1,2 +1,2 @@
-/** Turns a state machine into a program. */
+/** Turns a state machine into a server program. */
 package dev.huck.server;

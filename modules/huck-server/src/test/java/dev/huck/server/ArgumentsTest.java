@@ -45,7 +45,7 @@ class ArgumentsTest {
         assertEquals(LogLevel.NOTICE, new Arguments(SERVER, new String[0], Map.of()).logLevel());
     }
 
-    /** Java puts this letter in place of those that its locale does not have. */
+    /** Java substitutes U+FFFD for characters that its locale can't represent. */
     @ParameterizedTest
     @ValueSource(strings = {"-d d\uFFFD\uFFFDta", "-n \uFFFD"})
     void lettersThatCouldNotBeReadAreRefusedAndNotTakenForOthers(String line) {

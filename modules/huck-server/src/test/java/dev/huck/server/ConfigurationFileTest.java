@@ -62,7 +62,7 @@ class ConfigurationFileTest {
     void settingsAreReadAsPeopleWriteThem(String text) throws IOException {
         for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
             if (text.startsWith("\uFEFF") && !charset.equals(StandardCharsets.UTF_8)) {
-                continue; // It would have two marks.
+                continue; // The file would have two byte order marks.
             }
             Options options = options(text, charset, Map.of());
             assertEquals(Durability.MEDIUM, options.durability());
@@ -71,7 +71,7 @@ class ConfigurationFileTest {
         }
     }
 
-    /** The same settings, in whatever way they are written and saved, are the same settings. */
+    /** Random settings must be read back unchanged, whatever the file's syntax variant, line ends and encoding. */
     @Test
     void fileGivesTheSameHoweverItIsWrittenAndSaved() throws IOException {
         Random random = new Random(28);
@@ -101,7 +101,7 @@ class ConfigurationFileTest {
         }
     }
 
-    /** Whatever is in a file, the program ends with a message or takes it. Part of {@code bin/huck-fuzz}. */
+    /** For any file content, parsing either succeeds or fails with a usage message. Part of {@code bin/huck-fuzz}. */
     @Test
     @Tag("fuzz")
     void anyBytesAreReadOrRefused() throws IOException {

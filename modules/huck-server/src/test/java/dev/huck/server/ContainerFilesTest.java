@@ -21,11 +21,14 @@ import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
-/** The files for containers are well-formed, and a node takes the settings in them. */
+/**
+ * Checks that the Dockerfile, the Compose file and the Kubernetes manifest are well-formed, and that a node accepts
+ * their settings.
+ */
 class ContainerFilesTest {
     private static final Path PROJECT = Path.of(System.getProperty("huck.home"));
 
-    /** What the image adds to a command. */
+    /** Returns the arguments that the image's entry point adds to a container's command. */
     private static List<String> entryPoint() throws IOException {
         String dockerfile = Files.readString(PROJECT.resolve("Dockerfile"));
         List<Object> words = list(new Yaml()

@@ -10,13 +10,13 @@ import java.io.DataInput;
 import java.nio.file.Path;
 import java.util.Arrays;
 
-/** A program whose machine fills the heap to the last byte, and keeps it. */
+/** A test program whose state machine fills the heap completely and retains the memory. */
 final class Glutton implements Machine {
     private static final Object[] KEPT = new Object[2];
     private static volatile boolean hungry = true;
 
     /**
-     * Runs it.
+     * Runs the state machine as a server or in an embedded node.
      *
      * @param arguments {@code server} and its options, or {@code embedded} and a directory
      */
@@ -41,7 +41,7 @@ final class Glutton implements Machine {
         }
     }
 
-    /** {@code FILL} fills the heap once; after {@code REFILL}, a thread also takes whatever becomes free. */
+    /** {@code FILL} fills the heap once; after {@code REFILL}, a thread also allocates any memory that becomes free. */
     @Override
     public void command(Applier applier, Command command) {
         applier.write(

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a program adds, and how it can be called by those who know Uhaha. */
+/** Tests a program's custom options and defaults, and the command lines known from Uhaha. */
 class HuckServerTest {
     private final List<String> set = new ArrayList<>();
     private final HuckServer server = HuckServer.of("ticket", IdleMachine::new)

@@ -7,7 +7,7 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
 
-/** Has no state and no commands. */
+/** A state machine with no state and no commands. */
 final class IdleMachine implements Machine {
     @Override
     public void command(Applier applier, Command command) {

@@ -31,7 +31,7 @@ class LineLayoutTest {
     void failureIsFollowedByItsTrace() {
         String text = lineOf(Level.WARN, "it broke", new IllegalStateException("why"));
         assertTrue(text.contains("java.lang.IllegalStateException: why"), text);
-        assertTrue(text.contains("LineLayoutTest"), text);
+        assertTrue(text.contains(getClass().getSimpleName()), text);
     }
 
     private static String lineOf(Level level, String message, Throwable thrown) {

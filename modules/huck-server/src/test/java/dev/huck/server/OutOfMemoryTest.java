@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A node whose heap is full to the last byte ends, though there is no memory to end with. */
+/** Checks that a node with a completely full heap stops, although it has no memory left for the shutdown. */
 @Tag("ci")
 class OutOfMemoryTest {
     private static final long PATIENCE_SECONDS = 120;
@@ -69,7 +69,7 @@ class OutOfMemoryTest {
                 new ProcessBuilder(line).redirectError(errors.toFile()).start();
         try (BufferedReader out = process.inputReader(UTF_8);
                 Socket client = new Socket(InetAddress.getLoopbackAddress(), port(out))) {
-            // The command is refused until the node leads.
+            // The command is refused until the node has become leader, so repeat it.
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
             do {
                 send(client, command);
@@ -94,7 +94,7 @@ class OutOfMemoryTest {
         try {
             client.getOutputStream().write((command + "\r\n").getBytes(UTF_8));
         } catch (IOException e) {
-            // The node is ending.
+            // The node is stopping.
         }
     }
 

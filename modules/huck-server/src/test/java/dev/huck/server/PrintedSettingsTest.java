@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What {@code --print-config} and {@code --check-config} say. */
+/** Tests the output of {@code --print-config} and {@code --check-config}. */
 class PrintedSettingsTest {
     private static final HuckServer SERVER = HuckServer.of("test", IdleMachine::new)
             .directory("data")
@@ -106,13 +106,13 @@ class PrintedSettingsTest {
         assertTrue(printed().contains("\ngreeting o'k  # --greeting\n"), printed());
         Path again = Files.writeString(folder.resolve("b.conf"), printed());
         assertEquals(values(options(environment, line)), values(options(Map.of(), "--config", again + "")));
-        // Also what is a default today.
+        // The options also stay the same if the commented defaults are activated.
         Path pinned =
                 Files.writeString(folder.resolve("c.conf"), printed().replaceAll("(?m)^#(?=\\S+ .*# default$)", ""));
         assertEquals(values(options(environment, line)), values(options(Map.of(), "--config", pinned + "")));
     }
 
-    /** However it is given, and whatever else is wrong. */
+    /** A secret must not be printed, whichever source it comes from and whatever other error is reported. */
     @Test
     void secretsAreNeverShown() throws IOException {
         Path file = Files.writeString(folder.resolve("a.conf"), "auth hunter2\npeer-secret \"hunter2 #2\"\n");
@@ -133,7 +133,7 @@ class PrintedSettingsTest {
                 {"hunter2"},
             }) {
                 if (line.length == 1 && line[0].equals("hunter2") && !variables.equals(handedOn)) {
-                    continue; // Nothing says that it is one.
+                    continue; // Nothing marks this word as a secret.
                 }
                 String[] print = new String[line.length + 1];
                 System.arraycopy(line, 0, print, 1, line.length);
@@ -228,7 +228,7 @@ class PrintedSettingsTest {
         assertTrue(err.toString(UTF_8).contains("no network interface"), err::toString);
     }
 
-    /** A node reads its key and its certificate from one file, if both settings name that. */
+    /** A node reads its key and its certificate from one file, if both settings name that file. */
     @Test
     void checkTakesTheCertificatesThatANodeTakes() throws Exception {
         Path key = folder.resolve("a.key");

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the program prints, and the code with which it ends. */
+/** Tests the server's output and exit codes. */
 class ProgramTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -59,7 +59,7 @@ class ProgramTest {
         assertTrue(node[0].closed);
     }
 
-    /** A supervisor that started it again would get a new cluster without data. */
+    /** A supervisor that restarted the node would get a new cluster without data. */
     @Test
     void nodeWhoseDirectoryIsGoneIsNotToBeStartedAgain(@TempDir Path folder) throws IOException {
         Path data = Files.createDirectory(folder.resolve("data"));
@@ -86,7 +86,9 @@ class ProgramTest {
         assertEquals("clone: can't start: could not join\n", printed(err));
     }
 
-    /** Somebody may be there later: a supervisor, which is told to leave a node alone after 1, is to try again. */
+    /**
+     * The cluster may become reachable later, so the exit code must be 3, after which a supervisor restarts the node.
+     */
     @Test
     void nodeThatFoundNobodyToJoinInTimeIsToBeStartedAgain() {
         HuckException late = new HuckException.StartFailed("ERR could not join", new TimeoutException());
@@ -102,7 +104,7 @@ class ProgramTest {
         assertEquals("clone: can't start: out of memory: Java heap space\n", printed(err));
     }
 
-    /** The JVM does not end while its shutdown hook waits. */
+    /** The JVM does not exit while its shutdown hook is waiting. */
     @Test
     void nodeThatDoesNotStopIsNotAwaitedForEver() {
         CompletableFuture<Void> released = new CompletableFuture<>();
@@ -132,7 +134,7 @@ class ProgramTest {
         assertTrue(printed(out).matches("(?s).*log store: [a-z, ]*memory, segment \\(what.*"), printed(out));
     }
 
-    /** By bash itself, which is asked what it would offer. */
+    /** Runs the completion script in bash, and compares the candidates that bash offers. */
     @ParameterizedTest
     @CsvSource({
         "--elec, --election-timeout-max --election-timeout-min",
@@ -183,7 +185,7 @@ class ProgramTest {
         return bytes.toString(UTF_8).replace(System.lineSeparator(), "\n");
     }
 
-    /** Stops at once, by itself. */
+    /** A stub node that stops immediately, optionally with a failure. */
     private static class IdleNode implements Node {
         private final Options options;
         private final HuckException failure;

@@ -17,11 +17,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Scripts and units that start a released {@code bin/clone} start this one. */
+/**
+ * Checks that the options of every released {@code bin/clone} still work, so that existing scripts and systemd units
+ * do.
+ */
 class ReleasedOptionsTest {
     private static final HuckServer SERVER = HuckServer.of("test", IdleMachine::new);
 
-    /** A line of the help: a letter if there is one, the name, and what stands for the value. */
+    /** Matches an option's line in the help: an optional short name, the long name, and the value's placeholder. */
     private static final Pattern OPTION = Pattern.compile("^  (?:-(\\w), |    )--([a-z-]+)(\\[?=\\S+)?(?: .*)?");
 
     private record Option(String letter, String name, boolean hasValue) {
@@ -34,7 +37,7 @@ class ReleasedOptionsTest {
         List<Option> options = new ArrayList<>();
         for (String line : releasedHelp()) {
             Matcher option = OPTION.matcher(line);
-            // The others are no settings, but actions such as --help, and --config, which names a file of settings.
+            // Skip actions such as --help, which are not settings, and --config, which would be read as a file.
             if (option.matches() && option.group(3) != null && !option.group(2).equals("config")) {
                 options.add(new Option(
                         option.group(1), option.group(2), option.group(3).startsWith("=")));
@@ -44,7 +47,7 @@ class ReleasedOptionsTest {
         return options;
     }
 
-    /** The lines of every release. */
+    /** Returns the help lines of every release. */
     private static List<String> releasedHelp() throws IOException {
         List<String> lines = new ArrayList<>();
         try (DirectoryStream<Path> releases = Files.newDirectoryStream(Path.of("../../testing/released"))) {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What systemd hears, at a socket of the test's own. */
+/** Tests the notifications for systemd, with a socket that the test opens itself. */
 class SystemdTest {
     private static final Duration OFTEN = Duration.ofMillis(5);
 
@@ -44,7 +44,7 @@ class SystemdTest {
     private EventLoopGroup thread;
 
     @BeforeEach
-    @SuppressWarnings("deprecation") // as in NotifySocket
+    @SuppressWarnings("deprecation") // as in SystemdNotifySocket
     void needsEpoll() {
         if (!Epoll.isAvailable()) {
             System.out.println("SKIPPED SystemdTest: Netty's epoll is not available here");

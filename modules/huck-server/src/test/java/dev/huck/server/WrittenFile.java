@@ -11,7 +11,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A configuration file as somebody may write it, and some editor save it. */
+/** Generates a configuration file with random syntax variants, line ends and encoding. */
 final class WrittenFile {
     private static final String[] PIECES = {
         "a",
@@ -60,12 +60,12 @@ final class WrittenFile {
         text = String.join(end, lines) + (random.nextBoolean() ? end : "");
         charset = any(
                 StandardCharsets.UTF_8, StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE);
-        // Without a mark, UTF-16 is told by its first letter, which must be one of ASCII.
+        // Without a byte order mark, UTF-16 is detected from the first character, which must be ASCII.
         boolean plain = !text.isEmpty() && text.charAt(0) < 128;
         mark = random.nextBoolean() || (!charset.equals(StandardCharsets.UTF_8) && !plain) ? "\ufeff" : "";
     }
 
-    /** Any text; most are no sensible value of any setting. */
+    /** Returns a random value, which is usually not valid for any setting. */
     static String value(Random random) {
         return IntStream.range(0, 1 + random.nextInt(5))
                 .mapToObj(i -> PIECES[random.nextInt(PIECES.length)])
@@ -76,13 +76,13 @@ final class WrittenFile {
         String name =
                 any(setting.longName(), setting.name(), setting.longName().toUpperCase(Locale.ROOT), setting.option());
         boolean quotes = value.indexOf('"') >= 0 || value.indexOf('\'') >= 0;
-        // With quotes in it, there may be one way only.
+        // A value that contains quotes may have only one valid representation.
         String written = ConfigurationFile.written(value).orElseThrow();
         written = quotes ? written : any(written, '"' + value + '"', "'" + value + "'");
         boolean bare = written.equals(value);
-        // After a mere space, these would be taken for what separates the value from the name.
+        // After a plain space, a leading = or : of the value would be taken as the separator.
         String between = bare && (value.startsWith("=") || value.startsWith(":")) ? any("=", ": ") : any(BETWEEN);
-        // Within quotes, a quote before a comment would end the value; a password without quotes has none after it.
+        // Omit the comment if a quote in it could end a quoted value, or after an unquoted password.
         String comment = (bare ? setting == Setting.AUTH : quotes) ? "" : any(COMMENTS);
         return any(BLANKS) + name + between + written + any(BLANKS) + comment + any(BLANKS);
     }

@@ -13,8 +13,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands of a machine. Each is declared by its syntax, as in {@code "append key value ..."} or
- * {@code "query name [start [end]]"}, from which the number of arguments and the help follow.
+ * Declares the commands of a JSON state machine. Each command is declared by its syntax, such as
+ * {@code "append key value ..."} or {@code "query name [start [end]]"}, from which its arity and its help are derived.
  *
  * @param <S> the state's class
  */
@@ -24,14 +24,14 @@ public final class Commands<S> {
     private Ticks ticks = Ticks.NONE;
 
     /**
-     * Changes the state and returns the reply.
+     * A write command's handler that changes the state and returns the reply.
      *
      * @param <S> the state's class
      */
     @FunctionalInterface
     public interface Change<S> {
         /**
-         * Runs on every node, in log order. The result must depend only on the parameters.
+         * Executes the write on every node, in log order. The result must depend only on the parameters.
          *
          * @param state the state
          * @param context the command's time and random numbers, the same on every node
@@ -43,35 +43,35 @@ public final class Commands<S> {
     }
 
     /**
-     * Changes the state and writes the reply.
+     * A write command's handler that changes the state and writes the reply itself.
      *
      * @param <S> the state's class
      */
     @FunctionalInterface
     public interface ReplyingChange<S> {
         /**
-         * Runs on every node, in log order. The reply must depend only on the other parameters.
+         * Executes the write on every node, in log order. The reply must depend only on the other parameters.
          *
          * @param state the state
          * @param context the command's time and random numbers, the same on every node
          * @param command the arguments
-         * @param reply takes exactly one reply
+         * @param reply receives exactly one reply
          */
         void run(S state, WriteContext context, Command command, Reply reply);
     }
 
     /**
-     * Reads the state and returns the reply.
+     * A read command's handler that reads the state and returns the reply.
      *
      * @param <S> the state's class
      */
     @FunctionalInterface
     public interface Query<S> {
         /**
-         * Must not change the state.
+         * Executes the read, which must not change the state.
          *
          * @param state the state
-         * @param context the state's time
+         * @param context provides the replicated time
          * @param command the arguments
          * @return the reply; see {@link Reply#value}
          */
@@ -80,19 +80,19 @@ public final class Commands<S> {
     }
 
     /**
-     * Reads the state and writes the reply.
+     * A read command's handler that reads the state and writes the reply itself.
      *
      * @param <S> the state's class
      */
     @FunctionalInterface
     public interface ReplyingQuery<S> {
         /**
-         * Must not change the state.
+         * Executes the read, which must not change the state.
          *
          * @param state the state
-         * @param context the state's time
+         * @param context provides the replicated time
          * @param command the arguments
-         * @param reply takes exactly one reply
+         * @param reply receives exactly one reply
          */
         void run(S state, ReadContext context, Command command, Reply reply);
     }
@@ -102,10 +102,10 @@ public final class Commands<S> {
     }
 
     /**
-     * Adds a command that changes the state.
+     * Adds a write command whose handler returns the reply.
      *
-     * @param syntax its name and arguments
-     * @param change executes it
+     * @param syntax the command's name and arguments
+     * @param change executes the command
      * @return this
      */
     public Commands<S> write(String syntax, Change<S> change) {
@@ -113,10 +113,10 @@ public final class Commands<S> {
     }
 
     /**
-     * Adds a command that changes the state.
+     * Adds a write command whose handler writes the reply itself.
      *
-     * @param syntax its name and arguments
-     * @param change executes it
+     * @param syntax the command's name and arguments
+     * @param change executes the command
      * @return this
      */
     public Commands<S> write(String syntax, ReplyingChange<S> change) {
@@ -130,10 +130,10 @@ public final class Commands<S> {
     }
 
     /**
-     * Adds a command that reads the state.
+     * Adds a read command whose handler returns the reply.
      *
-     * @param syntax its name and arguments
-     * @param query executes it
+     * @param syntax the command's name and arguments
+     * @param query executes the command
      * @return this
      */
     public Commands<S> read(String syntax, Query<S> query) {
@@ -141,10 +141,10 @@ public final class Commands<S> {
     }
 
     /**
-     * Adds a command that reads the state.
+     * Adds a read command whose handler writes the reply itself.
      *
-     * @param syntax its name and arguments
-     * @param query executes it
+     * @param syntax the command's name and arguments
+     * @param query executes the command
      * @return this
      */
     public Commands<S> read(String syntax, ReplyingQuery<S> query) {
@@ -158,10 +158,11 @@ public final class Commands<S> {
     }
 
     /**
-     * Adds a command that changes the state, and may {@linkplain WriteContext#await wait} for others before it does.
+     * Adds a blocking command: a write that may {@linkplain WriteContext#await wait} for other writes before it changes
+     * the state.
      *
-     * @param syntax its name and arguments
-     * @param change executes it; it writes no reply if it waits
+     * @param syntax the command's name and arguments
+     * @param change executes the command; it writes no reply if the command blocks
      * @return this
      */
     public Commands<S> blocking(String syntax, ReplyingChange<S> change) {
@@ -175,10 +176,11 @@ public final class Commands<S> {
     }
 
     /**
-     * Adds a command that is turned into another one before that is replicated.
+     * Adds a prepared command, which the client's node converts into another command before replication.
      *
-     * @param syntax its name and arguments
-     * @param preparation returns the other command. It runs on another thread, so it must not use the state
+     * @param syntax the command's name and arguments
+     * @param preparation returns the command to execute. It does not run on the state machine's thread, so it must not
+     *     use the state
      * @return this
      */
     public Commands<S> prepared(String syntax, CommandTable.Preparation preparation) {
@@ -188,10 +190,11 @@ public final class Commands<S> {
     }
 
     /**
-     * Adds a command that keeps the client's connection for itself.
+     * Adds a command that takes over the client's connection, for example to speak another protocol.
      *
-     * @param syntax its name and arguments
-     * @param handler gets the connection. It runs on another thread, so it must not use the state
+     * @param syntax the command's name and arguments
+     * @param handler receives the connection. It does not run on the state machine's thread, so it must not use the
+     *     state
      * @return this
      */
     public Commands<S> takeover(String syntax, CommandTable.ConnectionHandler handler) {
@@ -201,12 +204,12 @@ public final class Commands<S> {
     }
 
     /**
-     * Lets the machine do something by itself when it is due, such as to remove what has expired.
+     * Schedules work that the state machine does without a command, such as removing expired data.
      *
-     * @param next returns when, as {@link Machine#nextTick} does
-     * @param tick does it, as {@link Machine#tick} does
+     * @param next returns the replicated time at which the work is due, as {@link Machine#nextTick} does
+     * @param tick does the work that is due, as {@link Machine#tick} does
      * @return this
-     * @throws IllegalStateException if this was called before
+     * @throws IllegalStateException if a tick has already been declared
      */
     public Commands<S> tick(ToLongFunction<S> next, BiConsumer<S, WriteContext> tick) {
         if (!ticks.equals(Ticks.NONE)) {

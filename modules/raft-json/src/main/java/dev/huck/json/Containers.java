@@ -11,9 +11,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The collections in an object's fields. A field of type {@code Map} that holds a {@code TreeMap} would be restored as
- * another kind of map, with another order, so that this node would differ from the others. Therefore the original
- * collections are filled again. Only those without an order of their own give way to what was read, which keeps one.
+ * Preserves the collection instances in a state object's fields across a restore. Jackson would restore a {@code Map}
+ * field that holds a {@code TreeMap} as another kind of map with another iteration order, so the restored node would
+ * diverge. Therefore the original collections are refilled. Only collections without a defined order are replaced by
+ * the deserialized ones, which have a defined order.
  */
 final class Containers {
     private final Object owner;
@@ -23,7 +24,7 @@ final class Containers {
         this.owner = owner;
     }
 
-    /** Remembers an object's collections. */
+    /** Remembers the collections in an object's fields. */
     static Containers of(JsonMapper json, Object owner) {
         Containers containers = new Containers(owner);
         for (AnnotatedMember field :
@@ -36,7 +37,7 @@ final class Containers {
         return containers;
     }
 
-    /** Replaces the collections that were read by the original ones, with what was read. */
+    /** Refills the original collections with the deserialized content, and stores them in their fields again. */
     void putBack() {
         originals.forEach((field, original) -> {
             Object restored = field.getValue(owner);
@@ -44,7 +45,7 @@ final class Containers {
                 return;
             }
             if (!Order.isKept(original)) {
-                // Declared as a Collection, it was read as a list, which would take the same element twice.
+                // A set in a field of type Collection is deserialized as a list, which would accept duplicates.
                 if (original instanceof Set && restored instanceof List<?> list) {
                     field.setValue(owner, new LinkedHashSet<>(list));
                 }
@@ -54,8 +55,11 @@ final class Containers {
         });
     }
 
-    /** Immutable collections are replaced whenever they change, so they need not be kept. */
-    @SuppressWarnings("unchecked") // both were in the same field
+    /**
+     * Copies the restored content into the original collection. Returns false for an immutable collection, which need
+     * not be preserved because every change replaces it.
+     */
+    @SuppressWarnings("unchecked") // both collections come from the same field
     private static boolean isFilled(Object original, @Nullable Object restored) {
         try {
             if (original instanceof Map<?, ?> map && restored instanceof Map<?, ?> content) {

@@ -23,16 +23,19 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.util.Arrays;
 
-/** An object and commands for it. */
+/** A state machine that consists of a plain state object, which is snapshotted as JSON, and a command table. */
 final class JsonMachine implements Machine {
-    /** What was written must be read again, and Jackson's limits are lower than those of commands. */
+    /**
+     * Lifts Jackson's read limits, which are lower than the limits on commands, so that every snapshot can be read
+     * back.
+     */
     private static final StreamReadConstraints NO_LIMITS = StreamReadConstraints.builder()
             .maxNameLength(Integer.MAX_VALUE)
             .maxStringLength(Integer.MAX_VALUE)
             .maxNumberLength(Integer.MAX_VALUE)
             .build();
 
-    /** In alphabetical order, so that equal states are written in the same way by every JVM. */
+    /** Writes properties in alphabetical order, so that every JVM writes equal states as equal bytes. */
     private static final JsonMapper JSON = JsonMapper.builder(
                     JsonFactory.builder().streamReadConstraints(NO_LIMITS).build())
             .visibility(PropertyAccessor.ALL, Visibility.NONE)
@@ -119,7 +122,10 @@ final class JsonMachine implements Machine {
         }
     }
 
-    /** In growing pieces, as the length may be any number if another program wrote it. */
+    /**
+     * Reads the JSON into a growing array, because the length prefix can't be trusted if another program wrote the
+     * snapshot.
+     */
     private static byte[] read(DataInput in) throws IOException {
         int length = in.readInt();
         byte[] json = new byte[Math.max(0, Math.min(length, FIRST_PIECE))];

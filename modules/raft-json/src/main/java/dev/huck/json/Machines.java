@@ -8,7 +8,8 @@ public final class Machines {
     private Machines() {}
 
     /**
-     * Creates a machine for small data, whose snapshots are written as JSON while commands wait:
+     * Creates a state machine for small data. Its snapshots are written as JSON, and commands wait while a snapshot is
+     * written:
      *
      * <pre>{@code
      * final class Tickets {
@@ -18,16 +19,18 @@ public final class Machines {
      * Machines.json(new Tickets(), commands -> commands.write("ticket", (state, context, command) -> ++state.last));
      * }</pre>
      *
-     * <p>All fields of the state that are not {@code transient} are saved, also private ones. On the module path, open
-     * the state's package to {@code com.fasterxml.jackson.databind}. Declare nested collections by their class
-     * ({@code Map<String, TreeSet<String>>}), because a restored node creates what is declared.
-     * A {@code HashMap} or {@code HashSet} in a field of the state is replaced by a {@code LinkedHashMap} or
-     * {@code LinkedHashSet}, so that all nodes have the same order. Commands must not create others whose order counts.
+     * <p>All fields of the state that are not {@code transient} are saved, including private fields. On the module
+     * path, open the state's package to {@code com.fasterxml.jackson.databind}. Declare nested collections by their
+     * class ({@code Map<String, TreeSet<String>>}), because a restored node instantiates the declared type. A
+     * {@code HashMap} or {@code HashSet} in a field of the state is replaced by a {@code LinkedHashMap} or
+     * {@code LinkedHashSet}, so that all nodes iterate in the same order. Commands must not depend on the iteration
+     * order of hash collections that they create.
      *
-     * @param state the initial state; a new object for each machine. Not a collection itself, but a class with one
+     * @param state the initial state, a new object for each state machine. It must not be a collection itself: put the
+     *     collection into a field
      * @param declare declares the commands
      * @param <S> the state's class
-     * @return the machine
+     * @return the state machine
      * @throws dev.huck.raft.api.HuckException.StartFailed if the state can't be written as JSON and read back
      */
     public static <S> Machine json(S state, Consumer<Commands<S>> declare) {

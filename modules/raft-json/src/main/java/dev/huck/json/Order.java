@@ -30,8 +30,8 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The order of sets and maps. A hash table's depends on how large it once was, and for enums on the JVM, so a restored
- * node could not have the same.
+ * Makes the iteration order of sets and maps deterministic. A hash table's order depends on how large the table once
+ * was, and for enum keys on the JVM, so a restored node could not reproduce it.
  */
 final class Order {
     private static final List<Class<?>> HASHED = List.of(
@@ -50,13 +50,13 @@ final class Order {
 
     private Order() {}
 
-    /** Whether hashes decide the order of a class's objects. */
+    /** Whether the iteration order of a collection class depends on hash codes. */
     static boolean isHashed(Class<?> type) {
         return HASHED.stream().anyMatch(hashed -> hashed.isAssignableFrom(type))
                 && KEPT.stream().noneMatch(kept -> kept.isAssignableFrom(type));
     }
 
-    /** Whether a collection or map has an order of its own, also if it is a view of another or can't be changed. */
+    /** Whether a collection or map has a defined iteration order. Also works for views and unmodifiable wrappers. */
     static boolean isKept(Object container) {
         if (container instanceof Map<?, ?> map) {
             return map instanceof EnumMap || isKept(map.keySet());
@@ -67,7 +67,10 @@ final class Order {
                 || set.spliterator().hasCharacteristics(Spliterator.ORDERED);
     }
 
-    /** Returns a set or map without an order as one that is sorted by what is written for its elements or keys. */
+    /**
+     * Returns a copy of an unordered set or map, sorted by the JSON text of its elements or keys. Returns ordered
+     * containers unchanged.
+     */
     static Object sorted(ObjectCodec codec, Object container) throws IOException {
         if (isKept(container)) {
             return container;
@@ -95,8 +98,8 @@ final class Order {
         return sorted;
     }
 
-    /** Returns what was read in the order of the original, whose comparator is not saved. */
-    @SuppressWarnings("unchecked") // both are of the same field
+    /** Sorts a deserialized set or map with the original's comparator, which the JSON does not contain. */
+    @SuppressWarnings("unchecked") // both containers belong to the same field
     static @Nullable Object like(@Nullable Object original, @Nullable Object read) {
         if (original instanceof SortedMap<?, ?> map && read instanceof Map<?, ?> content) {
             Map<Object, Object> sorted = new TreeMap<>((Comparator<Object>) map.comparator());

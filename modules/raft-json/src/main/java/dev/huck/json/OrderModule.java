@@ -25,7 +25,10 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Lets Jackson read sets and maps in the order in which they were written, and sort those without one. */
+/**
+ * A Jackson module that sorts unordered sets and maps when it writes them, and keeps the written order when it reads
+ * them.
+ */
 final class OrderModule extends SimpleModule {
     private static final long serialVersionUID = 1;
 
@@ -68,7 +71,7 @@ final class OrderModule extends SimpleModule {
     private static final class Sorted extends JsonSerializer<Object> implements ContextualSerializer {
         private final JsonSerializer<Object> serializer;
 
-        @SuppressWarnings("unchecked") // it gets what Jackson chose it for
+        @SuppressWarnings("unchecked") // the serializer only receives values of the type that Jackson selected it for
         Sorted(JsonSerializer<?> serializer) {
             this.serializer = (JsonSerializer<Object>) serializer;
         }

@@ -21,8 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 
 /**
- * Makes sure that what is saved can be read again: by the declared types, before the first command, and by the content,
- * before a snapshot replaces the log.
+ * Checks that a state written as JSON can be read back. The declared types are checked before the first command; the
+ * content is checked before a snapshot replaces the log.
  */
 final class ReadBack {
     private final JsonMapper json;
@@ -35,7 +35,7 @@ final class ReadBack {
         this.context = ((DefaultDeserializationContext) json.getDeserializationContext()).createDummyInstance(config);
     }
 
-    /** The fields of a class that are saved, by name. */
+    /** Returns the serialized fields of a class, by name. */
     static Map<String, AnnotatedMember> fields(JsonMapper json, JavaType type) {
         Map<String, AnnotatedMember> fields = new LinkedHashMap<>();
         for (BeanPropertyDefinition property :
@@ -50,9 +50,9 @@ final class ReadBack {
     }
 
     /**
-     * Checks the declared types of a state's fields, and of what they contain.
+     * Checks the declared types of a state's fields, recursively.
      *
-     * @throws JsonMappingException if objects of one of them could be saved, but not read
+     * @throws JsonMappingException if objects of one of these types could be written but not read back
      */
     static void checkTypes(JsonMapper json, Object state) throws JsonMappingException {
         ReadBack check = new ReadBack(json);
@@ -61,11 +61,11 @@ final class ReadBack {
             String name = name(owner, field.getKey());
             JavaType type = field.getValue().getType();
             Object value = field.getValue().getValue(state);
-            // Other threads may rely on these, so they are not replaced.
+            // Concurrent collections are rejected rather than replaced, because other threads may rely on them.
             if (value instanceof ConcurrentMap || value instanceof ConcurrentHashMap.KeySetView) {
                 checkOrder(value.getClass(), name);
             }
-            // In the state's own fields, these are replaced by their subclasses that keep an order.
+            // In the state's own fields, HashMap and HashSet are replaced by their linked subclasses.
             if (type.getRawClass() == HashMap.class || type.getRawClass() == HashSet.class) {
                 check.check(type.getContentType(), name);
             } else {
@@ -122,7 +122,7 @@ final class ReadBack {
     /**
      * Checks the content of a state's fields.
      *
-     * @throws IOException if a field would be read as something else
+     * @throws IOException if a field's value would differ after being written and read back
      */
     static void checkContent(JsonMapper json, Object state) throws IOException {
         for (Map.Entry<String, AnnotatedMember> field :

@@ -4,7 +4,7 @@ import dev.huck.raft.api.WriteContext;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** When a machine next has something to do by itself, and what. */
+/** The functions behind a state machine's ticks: one returns when the next tick is due, the other executes the tick. */
 record Ticks(LongSupplier next, Consumer<WriteContext> tick) {
     static final Ticks NONE = new Ticks(() -> Long.MAX_VALUE, context -> {});
 }

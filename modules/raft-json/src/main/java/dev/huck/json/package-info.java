@@ -1,2 +1,2 @@
-/** State machines in a few lines. Start with {@link dev.huck.json.Machines}. */
+/** Builds small state machines from a plain object, with JSON snapshots. Start with {@link dev.huck.json.Machines}. */
 package dev.huck.json;

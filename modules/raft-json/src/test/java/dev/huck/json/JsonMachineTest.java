@@ -38,7 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class JsonMachineTest {
-    /** Words and how often each was said, in alphabetical order. */
+    /** A state that counts how often each word was sent, in alphabetical order. */
     private static final class Words {
         private final Map<String, Integer> counts = new TreeMap<>(Map.of("there from the start", 1));
         private List<String> last = List.of();
@@ -152,7 +152,10 @@ class JsonMachineTest {
                 new String(saved(restored(snapshot)), java.nio.charset.StandardCharsets.UTF_8));
     }
 
-    /** Nodes restored from snapshots must keep the order of the others, and forget what the initial state had. */
+    /**
+     * Nodes restored from snapshots must keep the iteration order of the other nodes, and drop the initial state's
+     * entries.
+     */
     @Test
     @Tag("ci")
     void machineWeathersTheStorm() {
@@ -212,13 +215,13 @@ class JsonMachineTest {
         assertTrue(message.contains(why), message);
     }
 
-    /** The initial state is empty, so only the declared types tell. */
+    /** The initial state is empty, so only the declared types reveal the problem. */
     @Test
     void stateThatCouldNotBeReadAgainIsRefusedAtTheStart() {
         assertRefused(
-                new Seats(), "the field Seats.seats could be saved, but not read again: Seat needs a constructor");
+                new Seats(), "the field " + Seats.class.getSimpleName() + ".seats could be saved, but not read again: " + Seat.class.getSimpleName() + " needs a constructor");
         assertRefused(
-                new Anything(), "the field Anything.things could be saved, but not read again: declare the class");
+                new Anything(), "the field " + Anything.class.getSimpleName() + ".things could be saved, but not read again: declare the class");
         assertRefused(new Shapes(), "Shape is abstract");
         assertRefused("text", "must be a class of your own");
     }
@@ -250,7 +253,7 @@ class JsonMachineTest {
         assertEquals(state.bookings, other.bookings);
     }
 
-    /** Otherwise the log would be deleted, and no node could start from the snapshot. */
+    /** If the snapshot succeeded, the log would be deleted, and no node could start from the snapshot. */
     @Test
     void snapshotThatCouldNotBeReadAgainFails() throws IOException {
         Bookings state = new Bookings();

@@ -31,7 +31,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Sets and maps have the same order on every node, whatever their declared type. */
+/** Checks that sets and maps have the same iteration order on every node, whatever their declared type. */
 class OrderTest {
     private static final class Guests {
         private final Set<String> names = new LinkedHashSet<>();
@@ -84,7 +84,7 @@ class OrderTest {
     void restoredNodeHasTheSameOrderAlsoAfterLaterChanges() throws IOException {
         Guests state = new Guests();
         Machine machine = machine(state);
-        // The tables of hash maps grow, and stay large when most entries are gone.
+        // A hash map's table grows, and stays large when most entries are removed.
         for (int i = 0; i < 1000; i++) {
             state.enter("guest " + i * 7919 % 1000);
         }
@@ -125,7 +125,7 @@ class OrderTest {
         private final Map<String, Set<TimeUnit>> nested = new TreeMap<>(Map.of("a", EnumSet.allOf(TimeUnit.class)));
     }
 
-    /** The hash code of an enum's constant is another one in each JVM. */
+    /** The hash code of an enum constant differs in each JVM. */
     @Test
     void initialOrderDoesNotDependOnHashCodes() throws IOException {
         Days state = new Days();
@@ -167,13 +167,13 @@ class OrderTest {
 
     @Test
     void orderThatOnlyHashesDecideIsRefusedAtTheStart() {
-        assertRefused(new Shared(), "Shared.counts");
+        assertRefused(new Shared(), Shared.class.getSimpleName() + ".counts");
         assertRefused(new Shared(), "declare LinkedHashMap or TreeMap instead of ConcurrentHashMap");
         assertRefused(new Nested(), "declare LinkedHashSet or TreeSet instead of HashSet");
-        assertRefused(new Both(), "Both.not");
+        assertRefused(new Both(), Both.class.getSimpleName() + ".not");
     }
 
-    /** What was written before sets kept their order. */
+    /** Restores a snapshot of an older version, which did not preserve the order of sets. */
     @Test
     void olderSnapshotsOpen() throws IOException {
         Guests state = new Guests();
@@ -194,7 +194,7 @@ class OrderTest {
         assertEquals(state.all(), other.all());
     }
 
-    /** Such as a backup of another program. */
+    /** A foreign snapshot is, for example, a backup of another program. */
     @Test
     void foreignSnapshotIsRefusedWithoutTakingTheMemoryItAsksFor() {
         Machine machine = machine(new Guests());

@@ -1,8 +1,8 @@
 package dev.huck.raft.api;
 
 /**
- * A reply and whether the command was executed. It tells Huck's refusals from the machine's errors, whatever their
- * texts.
+ * A reply, together with whether the command was executed. The outcome distinguishes Huck's refusals from the state
+ * machine's own errors, regardless of the error text.
  *
  * @param result the reply
  * @param outcome whether the command was executed
@@ -11,17 +11,20 @@ public record Answer(Result result, Outcome outcome) {
 
     /** Whether a command was executed. */
     public enum Outcome {
-        /** Done: the result, which may be an error, comes from the machine, or the command is invalid. */
+        /**
+         * The command was handled: the result, which may be an error, comes from the state machine or says that the
+         * command is invalid.
+         */
         ANSWERED,
-        /** Refused by the node: this attempt was not executed and never will be. */
+        /** The node refused the command: this attempt was not executed and never will be. */
         REFUSED,
-        /** It may have been executed, or may still be. */
+        /** The command may have been executed, or may still be executed later. */
         UNKNOWN
     }
 
     /**
-     * Derives the outcome from the error code at the start of the reply. Over a network nothing else is known, so a
-     * machine's errors should not start with one of Huck's codes.
+     * Derives the outcome from the error code at the start of the reply. A remote client has no other information, so a
+     * state machine's errors should not start with one of Huck's error codes.
      *
      * @param result the reply
      * @return the answer

@@ -7,8 +7,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Receives the functions with which a {@link Machine} handles a command. Call exactly one method per command; a second
- * call throws {@link IllegalStateException}.
+ * Receives the functions with which a {@link Machine} handles a command, and thereby learns whether the command is a
+ * write, a read or a direct reply. Call exactly one method per command; a second call throws
+ * {@link IllegalStateException}.
  *
  * <p>The methods that take two functions are the simplest to use. Those that take a handler and a {@link Command} need
  * no allocation per call; {@link CommandTable} uses them.
@@ -16,50 +17,52 @@ import java.util.function.Function;
 public interface Applier {
 
     /**
-     * Changes replicated data.
+     * Declares the command to be a write, which changes replicated data.
      *
-     * @param mutate changes the data and returns the result; runs on every node, in log order, on the machine's thread.
-     *     If it throws a {@link CommandException}, that is the command's result on every node
-     * @param respond writes the reply from the result; runs on the machine's thread, only on the node that the client
-     *     is connected to. An exception only causes an error reply to that client. For commands in an exactly-once
-     *     session it runs on every node, because the reply is stored for retries, so it must depend only on the result
-     * @param <R> the result
+     * @param mutate changes the data and returns the result; runs on every node, in log order, on the state machine's
+     *     thread. If it throws a {@link CommandException}, that exception is the command's result on every node
+     * @param respond writes the reply from the result; runs on the state machine's thread, only on the node that the
+     *     client is connected to. An exception only causes an error reply to that client. For commands in an
+     *     exactly-once session it runs on every node, because the reply is stored for retries, so it must depend only
+     *     on the result
+     * @param <R> the type of the result
      */
     <R> void write(Mutation<R> mutate, Responder<R> respond);
 
     /**
-     * Changes replicated data. The handler changes the data and writes the reply in one step; on most nodes the reply
-     * is discarded.
+     * Declares the command to be a write whose handler changes the data and writes the reply in one step. Nodes that do
+     * not need the reply discard it.
      *
-     * @param handler runs on every node, in log order, on the machine's thread
+     * @param handler runs on every node, in log order, on the state machine's thread
      * @param command passed to the handler
      */
     void write(WriteHandler handler, Command command);
 
     /**
-     * Reads replicated data at the consistency level of the connection or, if that sets none, of the node.
+     * Declares the command to be a read. It runs at the connection's consistency level or, if the connection has set
+     * none, at the node's default level.
      *
-     * @param query reads the data and must not change it; runs on the machine's thread once the consistency level
-     *     allows it
-     * @param respond writes the reply from what the query returned, on the same thread
-     * @param <R> what was read
+     * @param query reads the data and must not change it; runs on the state machine's thread once the consistency level
+     *     allows the read
+     * @param respond writes the reply from the query's result, on the same thread
+     * @param <R> the type of the query's result
      */
     <R> void read(Query<R> query, Responder<R> respond);
 
     /**
-     * Reads replicated data. The handler reads and writes the reply in one step.
+     * Declares the command to be a read whose handler reads the data and writes the reply in one step.
      *
-     * @param handler runs on the machine's thread once the consistency level allows it
+     * @param handler runs on the state machine's thread once the consistency level allows the read
      * @param command passed to the handler
      */
     void read(ReadHandler handler, Command command);
 
     /**
-     * Like {@link #read(ReadHandler, Command)}, but always at {@link Consistency#HIGH} and on the client's own node, whatever the
-     * connection asks for. The handler may tell what is {@linkplain Caller#attach attached} to the connection what it has seen:
-     * later replies to this client never reflect an older state.
+     * Like {@link #read(ReadHandler, Command)}, but always at {@link Consistency#HIGH} and on the client's own node,
+     * regardless of the connection's read options. The handler may record the state that it saw in the connection's
+     * {@linkplain Caller#attach attachment}: later replies to this client never reflect an older state.
      *
-     * @param handler runs on the machine's thread
+     * @param handler runs on the state machine's thread
      * @param command passed to the handler
      */
     default void readHere(ReadHandler handler, Command command) {
@@ -67,17 +70,18 @@ public interface Applier {
     }
 
     /**
-     * Replies without accessing replicated data. The reply keeps its place among the replies on its connection.
+     * Replies without accessing replicated data. The reply is sent in order with the other replies on the connection.
      *
      * @param respond writes the reply
      */
     void reply(Consumer<Reply> respond);
 
     /**
-     * Like {@link #write(WriteHandler, Command)}, for a command that may {@linkplain WriteContext#await wait} for others.
-     * What the client sends after it on the same connection waits with it.
+     * Like {@link #write(WriteHandler, Command)}, for a blocking command, which may
+     * {@linkplain WriteContext#await wait} for other writes. Later commands on the same connection wait until the
+     * blocking command is answered.
      *
-     * @param handler runs on every node, in log order, on the machine's thread
+     * @param handler runs on every node, in log order, on the state machine's thread
      * @param command passed to the handler
      */
     default void writeOrWait(WriteHandler handler, Command command) {
@@ -85,41 +89,43 @@ public interface Applier {
     }
 
     /**
-     * Handles another command in place of this one, as if the client had sent that: for example with the database that its
-     * connection has chosen. Only while routing.
+     * Replaces this command by another, as if the client had sent the other command: for example, one that names the
+     * database selected on the connection. Allowed only while the command is being routed.
      *
-     * @param other goes to {@link Machine#command} next
+     * @param other the replacement, which is passed to {@link Machine#command} next
      */
     default void replace(Command other) {
         throw new IllegalStateException("only while a command is routed");
     }
 
     /**
-     * Handles another command in place of this one, once it is known. The work runs once, on the client's node and on a
-     * thread that few others share, so it may call other services, read the clock or draw random numbers. Put what it found out into
-     * the arguments of the command that it returns. That has the client's user, database and read options, but not its {@linkplain
-     * Caller#attachment attachment}, which belongs to another thread. Only while routing.
+     * Replaces this command by one that {@code work} computes. The work runs once, on the client's node and on a worker
+     * thread, so it may call other services, read the clock or draw random numbers. Put its results into the arguments
+     * of the command that it returns. The returned command has the client's user, database and read options, but not
+     * the client's {@linkplain Caller#attachment attachment}, which belongs to another thread. Allowed only while the
+     * command is being routed.
      *
-     * @param work returns a command for {@link Machine#command}. It may throw a {@link CommandException} to reject it
+     * @param work returns a command for {@link Machine#command}. It may throw a {@link CommandException} to reject the
+     *     original command
      */
     default void prepare(Callable<Command> work) {
         throw new IllegalStateException("only while a command is routed");
     }
 
     /**
-     * Hands the client's connection over to something that speaks another protocol, once earlier commands are answered. This
-     * command gets no reply. Only while routing.
+     * Hands the client's connection over to a handler for another protocol, once the earlier commands are answered.
+     * This command gets no reply. Allowed only while the command is being routed.
      *
-     * @param opener takes the connection
+     * @param opener receives the connection and returns its handler
      */
     default void takeOver(Function<ByteConnection, ByteHandler> opener) {
         throw new IllegalStateException("only while a command is routed");
     }
 
     /**
-     * The client that sent the command.
+     * Returns the client that sent the command.
      *
-     * @return {@link Caller#NONE} when the command is applied
+     * @return the client while the command is being routed; {@link Caller#NONE} while it is being applied
      */
     default Caller caller() {
         return Caller.NONE;

@@ -21,7 +21,7 @@ final class ArgumentParser {
         this.parts = text.replaceAll("\\[|]|\\||\\.\\.\\.", " $0 ").strip().split("\\s+");
     }
 
-    /** Text in any other form is taken as the name of one argument. */
+    /** Parses a description. Text that does not follow the syntax is taken as the name of a single argument. */
     static List<CommandArgument> parse(String text) {
         ArgumentParser parser = new ArgumentParser(text);
         List<CommandArgument> arguments = parser.choice();
@@ -63,7 +63,7 @@ final class ArgumentParser {
         return found;
     }
 
-    /** Consecutive values; one argument if they are repeated. */
+    /** Parses consecutive value placeholders; if dots follow, the values become one repeated argument. */
     private List<CommandArgument> values() {
         List<CommandArgument> values = new ArrayList<>();
         while (next < parts.length && !isToken() && !SIGNS.contains(parts[next])) {

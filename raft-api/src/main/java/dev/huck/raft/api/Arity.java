@@ -5,12 +5,12 @@ import java.util.List;
 /**
  * How many arguments a command takes, not counting its name.
  *
- * @param least the minimum
- * @param most the maximum; {@link Integer#MAX_VALUE} for no limit
+ * @param least the minimum number of arguments
+ * @param most the maximum number of arguments; {@link Integer#MAX_VALUE} for no limit
  */
 public record Arity(int least, int most) {
 
-    /** Checks the range. */
+    /** Rejects a negative minimum, and a maximum below the minimum. */
     public Arity {
         if (least < 0 || most < least) {
             throw new IllegalArgumentException("invalid arity: " + least + " to " + most);
@@ -18,9 +18,9 @@ public record Arity(int least, int most) {
     }
 
     /**
-     * Exactly this many.
+     * Returns the arity of a command with a fixed number of arguments.
      *
-     * @param count from 0
+     * @param count the number of arguments, 0 or more
      * @return the arity
      */
     public static Arity arity(int count) {
@@ -28,7 +28,7 @@ public record Arity(int least, int most) {
     }
 
     /**
-     * A range.
+     * Returns the arity of a command whose number of arguments lies in a range.
      *
      * @param least the minimum
      * @param most the maximum
@@ -39,7 +39,7 @@ public record Arity(int least, int most) {
     }
 
     /**
-     * This many or more.
+     * Returns the arity of a command with a minimum number of arguments and no maximum.
      *
      * @param least the minimum
      * @return the arity
@@ -48,7 +48,7 @@ public record Arity(int least, int most) {
         return new Arity(least, Integer.MAX_VALUE);
     }
 
-    /** The number of words that arguments with this syntax take, in order. */
+    /** Computes the minimum and maximum number of words that a sequence of declared arguments can take. */
     static Arity of(List<CommandArgument> arguments) {
         int least = 0;
         long most = 0;
@@ -80,10 +80,10 @@ public record Arity(int least, int most) {
     }
 
     /**
-     * Whether the command takes this many arguments.
+     * Whether the command accepts the given number of arguments.
      *
-     * @param count from 0
-     * @return true if it does
+     * @param count the number of arguments, not counting the command's name
+     * @return true if the number is within the range
      */
     public boolean accepts(int count) {
         return count >= least && count <= most;

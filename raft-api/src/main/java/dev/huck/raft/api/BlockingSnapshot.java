@@ -3,7 +3,10 @@ package dev.huck.raft.api;
 import java.io.DataOutput;
 import java.io.IOException;
 
-/** A snapshot that is written on the machine's thread, and the constant for disabled snapshots. */
+/**
+ * Marks a snapshot as one that is written on the state machine's thread. Also holds the constant for disabled
+ * snapshots.
+ */
 record BlockingSnapshot(Snapshot writer) implements Snapshot {
     static final Snapshot DISABLED = new Snapshot() {
         @Override

@@ -3,12 +3,12 @@ package dev.huck.raft.api;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client connection that a command came from. Known only while the command is routed, on the node that the client is
- * connected to: replicated code runs on every node, and can't depend on it. Nor can what writes the reply of a write: the client
- * may be connected to a node that forwards its commands.
+ * The client connection that a command came from. It is known only while the command is routed, on the node that the
+ * client is connected to. Replicated code runs on every node, so it can't depend on the caller. Nor can the code that
+ * writes a write command's reply, because the client may be connected to a node that forwards its commands.
  */
 public interface Caller {
-    /** Nobody: what the replicated pass sees. */
+    /** The absence of a caller, which is what a command sees while it is applied from the log. */
     Caller NONE = new Caller() {};
 
     /**
@@ -21,7 +21,7 @@ public interface Caller {
     }
 
     /**
-     * The name that the client has given itself, as with {@code CLIENT SETNAME}.
+     * The name that the client has set for its connection, as with {@code CLIENT SETNAME}.
      *
      * @return the name; empty for none
      */
@@ -30,7 +30,7 @@ public interface Caller {
     }
 
     /**
-     * The version of RESP that the client reads.
+     * The version of RESP that the client has negotiated.
      *
      * @return 2 or 3
      */
@@ -39,8 +39,8 @@ public interface Caller {
     }
 
     /**
-     * The database that the client has chosen with {@code SELECT}. A write has to carry it in its arguments: see {@link
-     * Applier#replace}.
+     * The database that the client has chosen with {@code SELECT}. A write command must carry the database number in
+     * its arguments; see {@link Applier#replace}.
      *
      * @return from 0 to one less than {@link Machine#databases}
      */
@@ -49,69 +49,71 @@ public interface Caller {
     }
 
     /**
-     * Whether the client subscribes to a channel or a pattern, by the commands that have been answered so far. Only with RESP3 can
-     * such a client send a machine's commands.
+     * Whether the client is subscribed to a channel or a pattern, according to the commands answered so far. A
+     * subscribed client can send state machine commands only if it uses RESP3.
      *
-     * @return true if it gets published messages
+     * @return true if the client receives published messages
      */
     default boolean subscribes() {
         return false;
     }
 
     /**
-     * The last log entry that this node has applied.
+     * The index of the last log entry that this node has applied.
      *
-     * @return its index
+     * @return the log index
      */
     default long appliedIndex() {
         return 0;
     }
 
     /**
-     * The version of the machine's commands that is in use, as far as this node knows. See {@link Machine#versions}.
+     * The version of the state machine's commands that the cluster uses, as far as this node knows. See
+     * {@link Machine#versions}.
      *
-     * @return the version; 0 if it does not know yet, as after its start
+     * @return the version; 0 if the node does not know it yet, as just after startup
      */
     default int version() {
         return 0;
     }
 
     /**
-     * Why the client may not run a command. For machines that execute commands which they have collected before, or which are
-     * part of another one: the node itself only checks what a client sends.
+     * Checks whether the client is permitted to run a command. The node checks only the commands that a client sends,
+     * so a state machine calls this for commands that it has queued or that are nested in another command.
      *
      * @param command the command
-     * @return the error; null if it may
+     * @return the error message; null if the client may run the command
      */
     default @Nullable String refusal(Command command) {
         return null;
     }
 
     /**
-     * The client's user, if its rights are limited. For a command whose parts are only known when it is applied, such as a script:
-     * {@linkplain Applier#replace replace} it by one that has this name as an argument and the flag {@code internal}, so that no
-     * such user can send it, and ask {@link WriteContext#permission} for each part.
+     * The name of the client's user, if that user's permissions are restricted. Use it for a command whose nested
+     * commands are known only when it is applied, such as a script: {@linkplain Applier#replace replace} the command by
+     * one that has this name as an argument and the flag {@code internal}, so that restricted users can't send it
+     * directly, and call {@link WriteContext#permission} for each nested command.
      *
-     * @return the name, with one character for each of its bytes; null if the client may do everything
+     * @return the name, with one character for each of its bytes; null if the client has all permissions
      */
     default @Nullable String limitedUser() {
         return null;
     }
 
     /**
-     * Sends a write of the machine's own, for what only this node knows: the size of its heap, for instance. The node sends it at
-     * once, like a client with all rights, and drops the reply. It usually reaches the log before the command that is being routed,
-     * but it may also be lost.
+     * Submits a write on the state machine's behalf, to replicate a fact that only this node knows, such as the size of
+     * its heap. The node sends the write at once, with all permissions, and discards the reply. The write usually
+     * reaches the log before the command that is being routed, but it may also be lost.
      *
-     * @param write goes to {@link Machine#command} before this returns
+     * @param write the write command; passed to {@link Machine#command} before this method returns
      */
     default void propose(Command write) {}
 
     /**
-     * An object of the machine's own that belongs to the connection, such as commands that it has
-     * collected. It is dropped when the client leaves or resets its connection.
+     * The object that the state machine has attached to this connection, such as the queued commands of a transaction.
+     * The attachment is dropped when the client disconnects or resets its connection.
      *
-     * @return what was last attached; null for nothing
+     * @return the object last attached; null if there is none
      */
     default @Nullable Object attachment() {
         return null;
@@ -120,18 +122,20 @@ public interface Caller {
     /**
      * Replaces the {@linkplain #attachment attachment}.
      *
-     * @param value null for nothing
+     * @param value the new attachment; null removes the attachment
      */
     default void attach(@Nullable Object value) {
         throw new IllegalStateException("only while a command is routed");
     }
 
     /**
-     * Says how much memory the {@linkplain #attachment attachment} takes. All clients' together may use half of the node's memory
-     * budget, so that there is room for commands in progress. It counts until null is attached, or the client leaves.
+     * Declares how much memory the {@linkplain #attachment attachment} uses. The attachments of all clients together
+     * may use half of the node's memory budget, which leaves the rest for commands in progress. The amount is counted
+     * until null is attached or the client disconnects.
      *
-     * @param bytes in place of what was said before
-     * @return false if that is too much: then what was said before still counts, and the machine should not keep more
+     * @param bytes the attachment's size, which replaces the size declared before
+     * @return false if that size would exceed the limit: then the previous size still counts, and the state machine
+     *     should not enlarge the attachment
      */
     default boolean holds(long bytes) {
         return true;

@@ -4,69 +4,71 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * A client in the same process as the node. It behaves like one connection: commands take effect in the order in which
- * they were sent, and each sees the effects of all earlier ones. Errors are returned as results, not thrown.
+ * they were sent, and each sees the effects of all earlier commands. Errors are returned as results, not thrown.
  *
- * <p>If no leader is known, as after startup, commands wait for one for up to {@link Options#leaderPatience}, then fail with
- * {@code CLUSTERDOWN}. Use {@link ExactlyOnceClient} for safe retries.
+ * <p>If no leader is known, as after startup, commands wait for a leader for up to {@link Options#leaderPatience}, then
+ * fail with {@code CLUSTERDOWN}. Use {@link ExactlyOnceClient} for safe retries.
  *
- * <p>Thread-safe. Stages are completed on one of the node's threads, so dependent actions must not block.
+ * <p>Thread-safe. Returned stages are completed on one of the node's threads, so dependent actions must not block.
  */
 public interface Client extends AutoCloseable {
 
     /**
-     * Sends a command.
+     * Sends a command, given by its name and arguments.
      *
      * @param name the command's name, in any case
-     * @param arguments {@code byte[]} is sent as it is, anything else as text
-     * @return completed with the reply; never exceptionally
+     * @param arguments a {@code byte[]} is sent unchanged, any other object as text
+     * @return a stage that is completed with the reply, and never exceptionally
      */
     default CompletionStage<Result> send(String name, Object... arguments) {
         return send(Command.of(name, arguments));
     }
 
     /**
-     * Sends a command.
+     * Sends a command without waiting for its reply.
      *
      * @param command the command
-     * @return completed with the reply; never exceptionally
+     * @return a stage that is completed with the reply, and never exceptionally
      */
     CompletionStage<Result> send(Command command);
 
     /**
-     * Sends a command and sets the consistency level, which matters if it is a read.
+     * Sends a command with a consistency level, which applies if the command is a read.
      *
-     * @param consistency for this command only
+     * @param consistency the level for this command only
      * @param command the command
-     * @return completed with the reply; never exceptionally
+     * @return a stage that is completed with the reply, and never exceptionally
      */
     default CompletionStage<Result> send(Consistency consistency, Command command) {
         return send(ReadOptions.at(consistency), command);
     }
 
     /**
-     * Sends a command with read options, which matter if it is a read.
+     * Sends a command with read options, which apply if the command is a read.
      *
-     * @param options for this command only
+     * @param options the read options for this command only
      * @param command the command
-     * @return completed with the reply; never exceptionally
+     * @return a stage that is completed with the reply, and never exceptionally
      */
     CompletionStage<Result> send(ReadOptions options, Command command);
 
     /**
-     * Like {@link #send(Command)}, but also tells whether the command was executed. Use it to decide about retries.
+     * Like {@link #send(Command)}, but also reports whether the command was executed. Use it to decide whether to
+     * retry.
      *
      * @param command the command
-     * @return completed with the reply; never exceptionally. Clients from {@link Node#client} can tell a refusal from an
-     *     error of the machine, unless the command was forwarded to the leader; others derive it from the text
-     *     ({@link Answer#of})
+     * @return a stage that is completed with the answer, and never exceptionally. Clients from {@link Node#client} can
+     *     distinguish a refusal from an error of the state machine, unless the command was forwarded to the leader;
+     *     other clients derive the outcome from the error text ({@link Answer#of})
      */
     default CompletionStage<Answer> ask(Command command) {
         return send(command).thenApply(Answer::of);
     }
 
     /**
-     * The highest log index that this client's replies reflect: the index of its writes, and that of the state seen by
-     * its reads. Pass it to another client as {@link ReadOptions#minIndex}, and that one sees at least as much.
+     * The highest log index that this client's replies reflect: the index of its writes, and of the state seen by its
+     * reads. Another client that passes this index as {@link ReadOptions#minIndex} reads a state that is at least as
+     * new.
      *
      * @return the index; 0 before the first reply
      */

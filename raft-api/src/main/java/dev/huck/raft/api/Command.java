@@ -16,9 +16,9 @@ public final class Command {
     private final String name;
 
     /**
-     * Creates a command backed by an array, which must not be changed any more.
+     * Creates a command backed by an array, which must not be modified afterwards.
      *
-     * @param bytes holds every element
+     * @param bytes the array that holds the name and all arguments
      * @param bounds start (inclusive) and end (exclusive) of each element, the name first
      */
     public Command(byte[] bytes, int[] bounds) {
@@ -36,8 +36,8 @@ public final class Command {
     }
 
     /**
-     * Creates a command. Arguments of type {@code byte[]} are used as they are, anything else as the UTF-8 encoding of
-     * its {@code toString()}.
+     * Creates a command from a name and arguments. Arguments of type {@code byte[]} are used unchanged, any other
+     * object as the UTF-8 encoding of its {@code toString()}.
      *
      * @param name the name
      * @param arguments the arguments
@@ -66,7 +66,7 @@ public final class Command {
     }
 
     /**
-     * The name in lower case.
+     * The command's name in lower case.
      *
      * @return the name
      */
@@ -75,7 +75,7 @@ public final class Command {
     }
 
     /**
-     * The name as the client typed it.
+     * The command's name in the letter case in which the client sent it.
      *
      * @return the name
      */
@@ -86,7 +86,7 @@ public final class Command {
     /**
      * The number of arguments, without the name.
      *
-     * @return from 0
+     * @return the count, 0 or more
      */
     public int count() {
         return bounds.length / 2 - 1;
@@ -95,7 +95,7 @@ public final class Command {
     /**
      * Copies an argument's bytes.
      *
-     * @param argument from 0
+     * @param argument the argument's index, from 0
      * @return a new array
      */
     public byte[] bytes(int argument) {
@@ -105,7 +105,7 @@ public final class Command {
     /**
      * An argument's bytes, without a copy.
      *
-     * @param argument from 0
+     * @param argument the argument's index, from 0
      * @return a read-only buffer
      */
     public ByteBuffer buffer(int argument) {
@@ -115,8 +115,8 @@ public final class Command {
     /**
      * An argument's length in bytes.
      *
-     * @param argument from 0
-     * @return bytes
+     * @param argument the argument's index, from 0
+     * @return the length in bytes
      */
     public int length(int argument) {
         return end(argument) - start(argument);
@@ -125,7 +125,7 @@ public final class Command {
     /**
      * An argument as UTF-8 text.
      *
-     * @param argument from 0
+     * @param argument the argument's index, from 0
      * @return the text; invalid UTF-8 becomes replacement characters
      */
     public String string(int argument) {
@@ -133,9 +133,10 @@ public final class Command {
     }
 
     /**
-     * An argument as a signed 64-bit decimal number, as strict as Redis: no plus sign, leading zeros or spaces.
+     * Parses an argument as a signed 64-bit decimal number, as strictly as Redis: no plus sign, leading zeros or
+     * spaces.
      *
-     * @param argument from 0
+     * @param argument the argument's index, from 0
      * @return the number
      * @throws CommandException {@code ERR value is not an integer or out of range}
      */
@@ -146,9 +147,9 @@ public final class Command {
     /**
      * Whether an argument equals this word, ignoring case.
      *
-     * @param argument from 0
-     * @param word ASCII
-     * @return true if it is
+     * @param argument the argument's index, from 0
+     * @param word an ASCII word
+     * @return true if the argument equals the word
      */
     public boolean is(int argument, String word) {
         int start = start(argument);
@@ -163,23 +164,23 @@ public final class Command {
         return true;
     }
 
-    /** An argument in lower case, cached like command names: for subcommands. */
+    /** Returns an argument in lower case, cached like command names, for looking up subcommands. */
     String word(int argument) {
         return NameCache.lowerCase(bytes, start(argument), end(argument));
     }
 
     /**
-     * The command that is wrapped in this one's arguments. Shares this command's bytes.
+     * Returns the command that is nested in this command's arguments. Both commands share one backing array.
      *
-     * @param argument the argument, from 0, that is the wrapped command's name
-     * @return the wrapped command; the arguments after its name are its own
+     * @param argument the index, from 0, of the argument that is the nested command's name
+     * @return the nested command, whose arguments are all those after its name
      */
     public Command carried(int argument) {
         return new Command(bytes, Arrays.copyOfRange(bounds, 2 * argument + 2, bounds.length));
     }
 
     /**
-     * Bytes of memory that this command keeps in use. That includes the whole backing array, which may be shared with
+     * The memory that this command retains, in bytes. That includes the whole backing array, which may be shared with
      * other commands.
      *
      * @return bytes, including the array
@@ -191,7 +192,7 @@ public final class Command {
     /**
      * Like {@link #heldBytes}, but without the backing array.
      *
-     * @return bytes
+     * @return bytes, excluding the array
      */
     public long ownBytes() {
         return 4L * bounds.length + name.length();
@@ -201,7 +202,7 @@ public final class Command {
      * Whether another command has the same backing array.
      *
      * @param other the other command
-     * @return true if they are
+     * @return true if both commands use the same array
      */
     public boolean sharesArrayWith(Command other) {
         return bytes == other.bytes;
@@ -210,7 +211,7 @@ public final class Command {
     /**
      * The number of bytes that {@link #encode} writes.
      *
-     * @return bytes
+     * @return the length in bytes
      */
     public int encodedLength() {
         int length = 4;
@@ -224,7 +225,7 @@ public final class Command {
      * Writes the command in the format of log entries: the number of elements, then the length and bytes of each.
      * Numbers are 32-bit, big-endian.
      *
-     * @param out must have room for {@link #encodedLength} bytes
+     * @param out must have at least {@link #encodedLength} bytes remaining
      */
     public void encode(ByteBuffer out) {
         out.putInt(bounds.length / 2);
@@ -235,10 +236,10 @@ public final class Command {
     }
 
     /**
-     * Reads a command that {@link #encode} wrote. It is backed by the buffer's array.
+     * Reads a command that {@link #encode} wrote. The command is backed by the buffer's array.
      *
-     * @param in a buffer with an accessible array, which must not be changed any more; its position is moved past the
-     *     command
+     * @param in a buffer with an accessible array, which must not be modified afterwards; the buffer's position is
+     *     moved past the command
      * @return the command
      * @throws IllegalArgumentException if the bytes are not a valid command
      */

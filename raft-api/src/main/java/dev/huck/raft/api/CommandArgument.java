@@ -5,30 +5,30 @@ import java.util.List;
 /**
  * The parsed form of an argument of a {@link CommandSpec}, for help, completion and interface descriptions.
  *
- * @param name its name in documentation
- * @param kind its kind
+ * @param name the argument's name in documentation
+ * @param kind whether the argument is a value, a literal word, a choice or a sequence
  * @param token a literal word sent before the value, such as {@code EX}, or alone; empty for none
- * @param optional whether it can be omitted
- * @param multiple whether it can be repeated
- * @param parts its parts or alternatives
+ * @param optional whether the argument can be omitted
+ * @param multiple whether the argument can be repeated
+ * @param parts the parts of a sequence, or the alternatives of a choice
  */
 public record CommandArgument(
         String name, Kind kind, String token, boolean optional, boolean multiple, List<CommandArgument> parts) {
 
-    /** Copies the parts. */
+    /** Makes an immutable copy of the parts. */
     public CommandArgument {
         parts = List.copyOf(parts);
     }
 
     /** The kind of an argument. */
     public enum Kind {
-        /** A value. */
+        /** A value that the client chooses, such as a key. */
         STRING,
-        /** A literal word. */
+        /** A literal word, such as {@code NX}. */
         TOKEN,
-        /** One of the parts, which are alternatives. */
+        /** A choice of exactly one of the argument's parts. */
         ONE_OF,
-        /** All parts, in order. */
+        /** A sequence of all of the argument's parts, in order. */
         BLOCK
     }
 }

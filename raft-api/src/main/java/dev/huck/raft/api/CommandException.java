@@ -13,7 +13,9 @@ import java.util.Locale;
 public class CommandException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    /** How many bytes of the name, and of all arguments together, Redis includes in an error. */
+    /**
+     * The maximum number of bytes of the command's name, and of all arguments together, that Redis quotes in an error.
+     */
     private static final int SHOWN = 128;
 
     /**
@@ -74,7 +76,10 @@ public class CommandException extends RuntimeException {
         return wrongNumberOfArguments(command.name());
     }
 
-    /** The same, by the name of a command or of a subcommand such as {@code client|setname}. */
+    /**
+     * The error for a wrong number of arguments, given the name of a command or of a subcommand such as
+     * {@code client|setname}.
+     */
     static CommandException wrongNumberOfArguments(String name) {
         return new CommandException("ERR wrong number of arguments for '" + beginning(name) + "' command");
     }
@@ -89,9 +94,10 @@ public class CommandException extends RuntimeException {
     }
 
     /**
-     * The start of a word up to a zero byte, as Redis shows it, but without cutting a character in two.
+     * Truncates a word at a zero byte or at the length limit, as Redis does in errors, but without splitting a
+     * character.
      *
-     * @param word its position is moved past what is shown
+     * @param word the word; its position is moved past the returned part
      */
     private static CharBuffer beginning(ByteBuffer word, int most) {
         int end = 0;

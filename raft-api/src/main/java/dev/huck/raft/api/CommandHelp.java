@@ -5,20 +5,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** The text of {@code HELP} subcommands, in Redis's layout. */
+/** Generates the text of {@code HELP} subcommands, in Redis's layout. */
 final class CommandHelp {
-    /** A placeholder for a value; capitalized words are literal tokens. */
+    /** Matches a placeholder for a value; capitalized words are literal tokens. */
     private static final Pattern VALUE = Pattern.compile("(?<![\\w:-])[a-z][\\w:-]*");
 
-    /** The width of a line of description. */
+    /** The maximum width of a description line, in characters. */
     private static final int WIDTH = 76;
 
     private CommandHelp() {}
 
     /**
-     * The description of a command's {@code HELP}.
+     * Creates the declaration of a command's {@code HELP} subcommand.
      *
-     * @param sibling another subcommand, whose group and categories help gets too
+     * @param sibling another subcommand, whose group and categories {@code HELP} inherits
      */
     static CommandSpec spec(CommandSpec command, CommandSpec sibling) {
         return CommandSpec.of(command.name() + "|help", Arity.arity(words(command.name())), "loading", "stale")
@@ -52,7 +52,7 @@ final class CommandHelp {
         lines.add("    " + rest);
     }
 
-    /** Such as {@code SETNAME <name>}. */
+    /** Formats a subcommand's usage line, such as {@code SETNAME <name>}. */
     private static String usage(CommandSpec spec) {
         StringBuilder usage = new StringBuilder(
                 spec.name().substring(spec.name().lastIndexOf('|') + 1).toUpperCase(Locale.ROOT));

@@ -12,11 +12,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands with their descriptions and handlers, each declared once. State machines use {@link CommandTable}, which is
- * a registry with handlers for replicated data.
+ * A lookup table of commands with their descriptions and handlers, each declared once. State machines use
+ * {@link CommandTable}, which is a registry with handlers for replicated data.
  *
  * <p>A command may have subcommands, which are declared after it under their full names, such as
- * {@code client|setname}. It then also gets a {@code HELP} subcommand, generated from their descriptions.
+ * {@code client|setname}. Such a command also gets a {@code HELP} subcommand, generated from the subcommands'
+ * descriptions.
  *
  * @param <H> the type of the handlers
  */
@@ -27,7 +28,10 @@ public final class CommandRegistry<H> {
     private static final class Entry<H> {
         final CommandSpec spec;
         final @Nullable H handler;
-        /** By the last word of their names; null if there are none, so that most commands cost one lookup. */
+        /**
+         * The subcommands, by the last word of their names; null if there are none, so that most commands cost one
+         * lookup.
+         */
         @Nullable
         Map<String, Entry<H>> subcommands;
 
@@ -48,7 +52,7 @@ public final class CommandRegistry<H> {
     }
 
     /**
-     * Starts a registry.
+     * Returns a builder for a new registry.
      *
      * @param replying creates a handler that only writes a reply, for {@code HELP}
      * @param <H> the type of the handlers
@@ -99,17 +103,17 @@ public final class CommandRegistry<H> {
     /**
      * Whether there is a command of this name.
      *
-     * @param name lower case; not a subcommand
-     * @return true if it exists
+     * @param name the name of a top-level command, in lower case
+     * @return true if the command exists
      */
     public boolean contains(String name) {
         return entries.containsKey(name);
     }
 
     /**
-     * Whether a command as a whole has a flag, whatever its subcommands have.
+     * Whether a top-level command has a flag, regardless of the flags of its subcommands.
      *
-     * @param name lower case; not a subcommand
+     * @param name the name of a top-level command, in lower case
      * @param flag one of {@link CommandSpec#flags}
      * @return false if there is no such command
      */
@@ -128,7 +132,7 @@ public final class CommandRegistry<H> {
     }
 
     /**
-     * Collects commands. A name can be declared only once.
+     * Collects the commands of a registry. A name can be declared only once.
      *
      * @param <H> the type of the handlers
      */
@@ -144,10 +148,11 @@ public final class CommandRegistry<H> {
         }
 
         /**
-         * Starts a group. All commands declared after this belong to it, unless their description names another group.
+         * Starts a help group. All commands declared after this call belong to the group, unless their description
+         * names another group.
          *
          * @param title the group's name in help
-         * @param rights ACL categories of all these commands, such as {@code @string}
+         * @param rights the ACL categories of all commands in the group, such as {@code @string}
          * @return this
          */
         public Builder<H> group(String title, String... rights) {
@@ -157,10 +162,10 @@ public final class CommandRegistry<H> {
         }
 
         /**
-         * Adds a command, or a subcommand of one that is already declared.
+         * Adds a command, or a subcommand of a command that is already declared.
          *
-         * @param spec its description
-         * @param handler its handler
+         * @param spec the command's description
+         * @param handler the command's handler
          * @return this
          */
         public Builder<H> add(CommandSpec spec, H handler) {
@@ -170,11 +175,11 @@ public final class CommandRegistry<H> {
         }
 
         /**
-         * Adds a command that only has subcommands. Declare those next.
+         * Adds a command that only has subcommands. Declare the subcommands next.
          *
-         * @param name lower case
-         * @param summary one sentence
-         * @param flags of the command as a whole
+         * @param name the command's name, in lower case
+         * @param summary one sentence for the help
+         * @param flags the flags of the command as a whole
          * @return this
          */
         public Builder<H> container(String name, String summary, String... flags) {
@@ -206,7 +211,7 @@ public final class CommandRegistry<H> {
             CommandSpec help = CommandHelp.spec(spec, listed.get(0));
             listed.add(help);
             add(new Entry<>(help, replying.apply(reply -> {
-                List<String> lines = CommandHelp.lines(spec, listed); // Not before somebody asks: few ever do.
+                List<String> lines = CommandHelp.lines(spec, listed); // Generated on demand, as HELP is rarely called.
                 reply.array(lines.size());
                 lines.forEach(reply::simple);
             })));
@@ -223,7 +228,7 @@ public final class CommandRegistry<H> {
         }
 
         private Map<String, Entry<H>> subcommandsOf(String name) {
-            for (int i = ordered.size() - 1; i >= 0; i--) { // It is usually the one declared last.
+            for (int i = ordered.size() - 1; i >= 0; i--) { // Search backwards: the parent command is usually the most recent declaration.
                 Entry<H> entry = ordered.get(i);
                 if (entry.spec.name().equals(name)) {
                     if (entry.subcommands == null) {

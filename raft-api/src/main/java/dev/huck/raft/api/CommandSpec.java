@@ -10,34 +10,39 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The declaration of a command without its handler. Arity errors, {@code HELP}, {@code COMMAND} and
- * {@code COMMAND DOCS} are generated from it.
+ * {@code COMMAND DOCS} are generated from this declaration.
  *
- * <p>A subcommand's name includes its command's, as in {@code client|setname}. Its arity and key positions count all
- * arguments after the command's name, including the subcommand's name: {@code CLIENT SETNAME x} has two arguments.
+ * <p>A subcommand's name includes its parent command's name, as in {@code client|setname}. Its arity and key positions
+ * count all arguments after the parent's name, including the subcommand's name: {@code CLIENT SETNAME x} has two
+ * arguments.
  *
- * <p>These flags change how a node handles a command. {@code COMMAND} shows only {@code denyoom} and {@code internal}.
+ * <p>The following flags change how a node handles a command. Of these, {@code COMMAND} shows only {@code denyoom} and
+ * {@code internal}.
  *
  * <ul>
  *   <li>{@code denyoom}, {@code may_grow}: a write that is refused while the heap is nearly full.
- *   <li>{@code may_replicate}: {@code CLIENT PAUSE WRITE} holds it up, even if it is not a {@code write}.
- *   <li>{@code internal}: what another command becomes. Only users with all rights may send it themselves.
- *   <li>{@code channel_first}, {@code channels_only}, {@code patterns_only}: the first argument is a channel, or all
- *       arguments are channels, or patterns of channels. The user needs the right to use them.
+ *   <li>{@code may_replicate}: {@code CLIENT PAUSE WRITE} delays the command, even if it is not a {@code write}.
+ *   <li>{@code internal}: the command is a replacement for another command. Only users with all permissions may send it
+ *       directly.
+ *   <li>{@code channel_first}, {@code channels_only}, {@code patterns_only}: the first argument is a channel, all
+ *       arguments are channels, or all arguments are channel patterns. The user needs permission for those channels.
  * </ul>
  *
- * <p>These are for the node's and the transport's commands only:
+ * <p>The following flags are only for the commands of the node and the transport:
  *
  * <ul>
- *   <li>{@code while_full}: a client that connects while the node has {@linkplain Options#maxConnections too many} may
- *       still use it.
- *   <li>{@code while_subscribed}: a RESP2 client may use it while it has subscriptions.
- *   <li>{@code never_queued}: it runs at once inside a transaction; the machine can't {@linkplain Machine#takes take} it.
- *   <li>{@code reserved}: a command of the node that a machine can't replace with one of its own.
+ *   <li>{@code while_full}: a client that connects beyond the {@linkplain Options#maxConnections connection limit} may
+ *       still use the command.
+ *   <li>{@code while_subscribed}: a RESP2 client may use the command while the client has subscriptions.
+ *   <li>{@code never_queued}: the command runs at once inside a transaction; the state machine can't
+ *       {@linkplain Machine#takes intercept} it.
+ *   <li>{@code reserved}: a built-in command that a state machine can't replace with its own.
  * </ul>
  *
- * @param name lower case
+ * @param name the command's name, in lower case
  * @param arity the number of arguments
- * @param flags Redis's flags, such as {@code write}, {@code readonly}, {@code fast}, {@code admin}, and those above
+ * @param flags Redis's flags, such as {@code write}, {@code readonly}, {@code fast}, {@code admin}, and the flags
+ *     listed above
  * @param firstKey position of the first key among the arguments, from 1; 0 for none
  * @param lastKey position of the last key; negative counts from the end
  * @param keyStep distance between keys; 0 for none
@@ -78,7 +83,7 @@ public record CommandSpec(
                 : List.copyOf(keySpecs);
     }
 
-    /** How a command accesses its keys by default. */
+    /** Returns the default key access flags, which depend on whether the command is read-only. */
     private static String[] access(Set<String> flags) {
         return flags.contains("readonly") ? new String[] {"RO", "access"} : new String[] {"RW", "access", "update"};
     }
@@ -86,7 +91,7 @@ public record CommandSpec(
     /**
      * Creates a description without a group, categories or a check.
      *
-     * @param name lower case
+     * @param name the command's name, in lower case
      * @param arity the number of arguments
      * @param flags Redis's flags
      * @param firstKey position of the first key among the arguments, from 1; 0 for none
@@ -110,10 +115,10 @@ public record CommandSpec(
     /**
      * Creates a description without keys.
      *
-     * @param name lower case
+     * @param name the command's name, in lower case
      * @param arity the number of arguments
      * @param flags Redis's flags
-     * @return the new description; add to it with the methods below
+     * @return the new description; refine it with methods such as {@code keys} and {@code help}
      */
     public static CommandSpec of(String name, Arity arity, String... flags) {
         return new CommandSpec(name, arity, Set.of(flags), 0, 0, 0, "", List.of());
@@ -121,7 +126,7 @@ public record CommandSpec(
 
     /**
      * Creates a description from a command's syntax, such as {@code append key value ...} or
-     * {@code set key value [EX seconds]}. The number of arguments is derived from it.
+     * {@code set key value [EX seconds]}. The arity is derived from the syntax.
      *
      * @param syntax the name in lower case, and the arguments as in help
      * @return the new description
@@ -148,7 +153,7 @@ public record CommandSpec(
     }
 
     /**
-     * Sets the keys.
+     * Sets the positions of the keys among the arguments.
      *
      * @param first position of the first key, from 1
      * @param last position of the last key; negative counts from the end
@@ -161,8 +166,8 @@ public record CommandSpec(
     }
 
     /**
-     * Sets the keys with Redis 7's key specifications. The values of {@link #keys(int, int, int)} are derived from
-     * them; if those can't describe all keys, the flag {@code movablekeys} is set.
+     * Sets the keys with Redis 7's key specifications. The positions of {@link #keys(int, int, int)} are derived from
+     * the specifications; if those positions can't describe all keys, the flag {@code movablekeys} is set.
      *
      * @param specs the specifications of all keys
      * @return the new description
@@ -190,7 +195,7 @@ public record CommandSpec(
     }
 
     /**
-     * Adds flags.
+     * Adds command flags.
      *
      * @param more Redis's flags
      * @return the new description
@@ -225,7 +230,7 @@ public record CommandSpec(
     }
 
     /**
-     * Sets the group.
+     * Sets the group under which the command appears in the help.
      *
      * @param title the group's name in help
      * @return the new description
@@ -238,7 +243,7 @@ public record CommandSpec(
     /**
      * Adds ACL categories.
      *
-     * @param more such as {@code @dangerous}
+     * @param more the categories to add, such as {@code @dangerous}
      * @return the new description
      */
     public CommandSpec categories(String... more) {
@@ -248,7 +253,7 @@ public record CommandSpec(
     }
 
     /**
-     * Sets a check of the arguments. Commands that fail it never get into the log.
+     * Sets a validation of the arguments. Commands that fail the validation are never written to the log.
      *
      * @param refuse throws a {@link CommandException} for invalid arguments. It must depend only on the command,
      *     because every node runs it again when it applies the command

@@ -8,7 +8,8 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table of a machine's commands, each declared once with arity, help and a handler. It needs no allocation per call:
+ * A table of a state machine's commands, each declared once with arity, help and a handler. Dispatching a command
+ * allocates nothing:
  *
  * <pre>{@code
  * private final CommandTable commands = CommandTable.builder()
@@ -25,7 +26,10 @@ public final class CommandTable {
 
     private final CommandRegistry<Row> rows;
 
-    /** What to do with a command; {@code Row} says how in each pass. */
+    /**
+     * A command's handler, with the methods to dispatch the command to an applier and to run it as part of another
+     * command.
+     */
     private interface Row {
         void dispatch(Applier applier, Command command);
 
@@ -99,43 +103,43 @@ public final class CommandTable {
         }
     }
 
-    /** Goes on with a client's connection in its own way. */
+    /** Handles a command that takes over the client's connection, for example to speak another protocol. */
     @FunctionalInterface
     public interface ConnectionHandler {
         /**
-         * Takes the connection, once earlier commands are answered.
+         * Takes over the connection, once the earlier commands are answered.
          *
-         * @param caller the client; {@link ByteConnection#client} acts as its user
+         * @param caller the client; {@link ByteConnection#client} acts as that client's user
          * @param command the command
-         * @param connection writes what the client reads from now on
-         * @return reads what the client sends from now on
+         * @param connection sends bytes to the client
+         * @return the handler for the bytes that the client sends after this command
          */
         ByteHandler open(Caller caller, Command command, ByteConnection connection);
     }
 
-    /** Turns a command into one that can be replicated. */
+    /** Converts a command into a deterministic command that can be replicated. */
     @FunctionalInterface
     public interface Preparation {
         /**
-         * Runs once, on the client's node and on a thread that few others share. It may do anything: call another service, read the
-         * clock.
+         * Computes the command to execute. Runs once, on the client's node and on a worker thread, so it may call
+         * another service or read the clock.
          *
          * @param caller the client; its attachment belongs to another thread
          * @param command the command
-         * @return a command of this table, which is executed in its place
-         * @throws Exception if there is none; a {@link CommandException} is the client's reply
+         * @return a command of this table, which is executed instead of the original command
+         * @throws Exception if the preparation fails; a {@link CommandException} becomes the client's reply
          */
         Command prepare(Caller caller, Command command) throws Exception;
     }
 
-    /** Replies without accessing replicated data. */
+    /** Handles a command that replies without accessing replicated data. */
     @FunctionalInterface
     public interface LocalHandler {
         /**
          * Writes exactly one reply.
          *
          * @param command the command
-         * @param reply takes the reply
+         * @param reply receives the reply
          */
         void run(Command command, Reply reply);
     }
@@ -145,7 +149,7 @@ public final class CommandTable {
     }
 
     /**
-     * Starts an empty table.
+     * Returns a builder for a new table.
      *
      * @return an empty builder
      */
@@ -170,14 +174,15 @@ public final class CommandTable {
     }
 
     /**
-     * Runs a command as a part of the write that is being applied, for commands that consist of others, such as a
-     * transaction. A read sees what the write has done so far.
+     * Runs a nested command as part of the write that is being applied, for compound commands such as a transaction. A
+     * nested read sees the changes that the write has made so far.
      *
-     * @param context of the write
-     * @param command the part
-     * @param reply takes its reply
-     * @throws CommandException as {@link #dispatch}, or if the command fails; then its reply must be discarded
-     * @throws IOException as {@link WriteHandler#run}
+     * @param context the context of the enclosing write
+     * @param command the nested command
+     * @param reply receives the nested command's reply
+     * @throws CommandException in the same cases as {@link #dispatch}, or if the command fails; then its partial reply
+     *     must be discarded
+     * @throws IOException in the same cases as {@link WriteHandler#run}
      */
     public void run(WriteContext context, Command command, Reply reply) throws IOException {
         Row row = rows.find(command);
@@ -200,8 +205,8 @@ public final class CommandTable {
     /**
      * Whether the table has a command of this name.
      *
-     * @param name lower case
-     * @return true if it is
+     * @param name the command's name, in lower case
+     * @return true if the command exists
      */
     public boolean contains(String name) {
         return rows.contains(name);
@@ -217,8 +222,8 @@ public final class CommandTable {
     }
 
     /**
-     * Collects commands. A name can be declared only once. Declare a subcommand like a command, with a name such as
-     * {@code config|get}, after its {@link #container}.
+     * Collects the commands of a table. A name can be declared only once. Declare a subcommand like a command, with a
+     * name such as {@code config|get}, after its {@link #container}.
      */
     public static final class Builder {
         private final CommandRegistry.Builder<Row> rows =
@@ -229,10 +234,10 @@ public final class CommandTable {
         private Builder() {}
 
         /**
-         * Puts something around the handlers of all writes that are declared after this, such as a note of what runs. It is there
-         * for commands that are parts of others, too.
+         * Wraps the handlers of all write commands that are declared after this call, for example to record which
+         * command is running. The wrapper also applies when a command runs nested in another command.
          *
-         * @param wrap returns a handler that calls the one it is given
+         * @param wrap returns a handler that calls the handler it is given
          * @return this
          */
         public Builder around(UnaryOperator<WriteHandler> wrap) {
@@ -241,10 +246,11 @@ public final class CommandTable {
         }
 
         /**
-         * Starts a group. All commands declared after this belong to it, unless their description names another group.
+         * Starts a help group. All commands declared after this call belong to the group, unless their description
+         * names another group.
          *
          * @param title the group's name in help
-         * @param categories ACL categories of all these commands, such as {@code @string}
+         * @param categories the ACL categories of all commands in the group, such as {@code @string}
          * @return this
          */
         public Builder group(String title, String... categories) {
@@ -253,10 +259,10 @@ public final class CommandTable {
         }
 
         /**
-         * Adds a command that only has subcommands. Declare those next; {@code HELP} is added automatically.
+         * Adds a command that only has subcommands. Declare the subcommands next; {@code HELP} is added automatically.
          *
-         * @param name lower case
-         * @param summary one sentence
+         * @param name the command's name, in lower case
+         * @param summary one sentence for the help
          * @return this
          */
         public Builder container(String name, String summary) {
@@ -267,7 +273,7 @@ public final class CommandTable {
         /**
          * Adds a command that changes replicated data.
          *
-         * @param name lower case
+         * @param name the command's name, in lower case
          * @param arity the number of arguments
          * @param handler executes the command
          * @return this
@@ -279,7 +285,7 @@ public final class CommandTable {
         /**
          * Adds a command that changes replicated data.
          *
-         * @param name lower case
+         * @param name the command's name, in lower case
          * @param arity the number of arguments
          * @param handler executes the command
          * @param describe adds keys, help, a check and so on
@@ -290,10 +296,10 @@ public final class CommandTable {
         }
 
         /**
-         * Adds a command that changes replicated data, and may {@linkplain WriteContext#await wait} for others before it
-         * does.
+         * Adds a blocking command: a write that may {@linkplain WriteContext#await wait} for other writes before it
+         * changes replicated data.
          *
-         * @param name lower case
+         * @param name the command's name, in lower case
          * @param arity the number of arguments
          * @param handler executes the command
          * @param describe adds keys, help, a check and so on
@@ -306,11 +312,11 @@ public final class CommandTable {
         }
 
         /**
-         * Adds a command that is turned into another one before that is replicated.
+         * Adds a prepared command, which the client's node converts into another command before replication.
          *
-         * @param name lower case
+         * @param name the command's name, in lower case
          * @param arity the number of arguments
-         * @param preparation returns the other command
+         * @param preparation returns the command to execute instead
          * @param describe adds keys, help, a check and so on
          * @return this
          */
@@ -320,11 +326,11 @@ public final class CommandTable {
         }
 
         /**
-         * Adds a command that keeps the client's connection for itself, such as to tell what happens.
+         * Adds a command that takes over the client's connection, for example to stream events to the client.
          *
-         * @param name lower case
+         * @param name the command's name, in lower case
          * @param arity the number of arguments
-         * @param handler gets the connection
+         * @param handler receives the connection
          * @param describe adds keys, help, a check and so on
          * @return this
          */
@@ -336,7 +342,7 @@ public final class CommandTable {
         /**
          * Adds a command that reads replicated data.
          *
-         * @param name lower case
+         * @param name the command's name, in lower case
          * @param arity the number of arguments
          * @param handler executes the command
          * @return this
@@ -348,7 +354,7 @@ public final class CommandTable {
         /**
          * Adds a command that reads replicated data.
          *
-         * @param name lower case
+         * @param name the command's name, in lower case
          * @param arity the number of arguments
          * @param handler executes the command
          * @param describe adds keys, help, a check and so on
@@ -359,11 +365,11 @@ public final class CommandTable {
         }
 
         /**
-         * Adds a command that each node replies to itself, without accessing replicated data.
+         * Adds a command that the client's node answers by itself, without accessing replicated data.
          *
-         * @param name lower case
+         * @param name the command's name, in lower case
          * @param arity the number of arguments
-         * @param handler replies to it
+         * @param handler writes the reply
          * @param describe adds help
          * @return this
          */

@@ -6,14 +6,14 @@ import java.util.List;
 public interface DirectoryChange {
 
     /**
-     * Describes the steps.
+     * Describes the steps of the change.
      *
      * @return one sentence per step, in order; empty if there is nothing to do
      */
     List<String> steps();
 
     /**
-     * Describes what will or may be lost.
+     * Describes the data that the change will or may lose.
      *
      * @return sentences; empty if nothing is lost
      */
@@ -23,8 +23,8 @@ public interface DirectoryChange {
      * Carries out the change and closes the directory, so that the node can be started. After a crash at any point, the
      * node can be started or the change repeated.
      *
-     * @return what to do next, in sentences
-     * @throws HuckException if it failed
+     * @return instructions for the operator on what to do next
+     * @throws HuckException if the change failed
      */
     List<String> carryOut();
 }

@@ -8,7 +8,7 @@ import java.util.Optional;
 /**
  * The contents of a {@link NodeDirectory}.
  *
- * @param directory its path
+ * @param directory the directory's path
  * @param identity the node's identity; empty if it can't be read
  * @param log the log; empty if there is none or it can't be opened
  * @param snapshots the intact snapshots, newest first
@@ -25,7 +25,7 @@ public record DirectoryInfo(
         List<MemberInfo> members,
         List<DirectoryDamage> damages) {
 
-    /** Copies the lists. */
+    /** Makes immutable copies of the lists. */
     public DirectoryInfo {
         snapshots = List.copyOf(snapshots);
         members = List.copyOf(members);
@@ -40,10 +40,10 @@ public record DirectoryInfo(
      * @param clusterId the cluster's id; 0 if the node does not belong to one yet
      * @param address the last advertised address, host:port
      * @param term the current term
-     * @param vote store id of the candidate it voted for in that term; 0 for none
+     * @param vote store id of the candidate that the node voted for in that term; 0 for none
      * @param incarnation the directory's incarnation, a counter that detects old copies
      * @param durability the durability level of the last run
-     * @param clean whether it was stopped cleanly
+     * @param clean whether the node was stopped cleanly
      * @param recovering {@code power} or {@code corruption} if the node may have lost acknowledged entries; else
      *     {@code no}
      */
@@ -60,7 +60,7 @@ public record DirectoryInfo(
             String recovering) {}
 
     /**
-     * The contents of the log.
+     * A summary of the log in a node's directory.
      *
      * @param backend the log store's name
      * @param first index of the first entry; 0 if there is none
@@ -68,17 +68,16 @@ public record DirectoryInfo(
      * @param term term of the last entry, or of the last compacted one if the log is empty
      * @param time when the last entry was proposed, by its leader's clock; empty if there is none
      * @param bytes size on disk
-     * @param lastBefore index of the last entry before the log was damaged, while lost entries are still missing; else
-     *     0
+     * @param lastBefore index of the log's last entry before the damage, while lost entries are still missing; else 0
      */
     public record Log(
             String backend, long first, long last, long term, Optional<Instant> time, long bytes, long lastBefore) {}
 
     /**
-     * A snapshot.
+     * A snapshot file in a node's directory.
      *
      * @param name the file, relative to the directory
-     * @param index index of the last log entry that it covers
+     * @param index index of the last log entry that the snapshot covers
      * @param term of that entry
      * @param time the replicated time at that entry
      * @param bytes size of the file

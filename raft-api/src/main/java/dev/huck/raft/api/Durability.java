@@ -5,10 +5,15 @@ package dev.huck.raft.api;
  * level.
  */
 public enum Durability {
-    /** Once written. The operating system decides when to flush it; the node syncs every ten seconds. */
+    /**
+     * A node acknowledges an entry once it is written, before it is synced. The operating system decides when to flush
+     * the entry; the node syncs every ten seconds.
+     */
     LOW,
-    /** Once written. The node syncs at least every second. */
+    /** A node acknowledges an entry once it is written, before it is synced. The node syncs at least every second. */
     MEDIUM,
-    /** Once synced. No acknowledged write is lost unless a majority loses its disks. */
+    /**
+     * A node acknowledges an entry once it is synced. No acknowledged write is lost unless a majority loses its disks.
+     */
     HIGH
 }

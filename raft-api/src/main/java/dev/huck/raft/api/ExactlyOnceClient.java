@@ -11,22 +11,23 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that retries commands on any node until it gets the reply, while the cluster executes each only once (Raft
- * §8, dissertation §6.3). It opens a session, numbers its commands and finds the leader itself.
+ * A client that retries commands on any node until it gets the reply, while the cluster executes each command only once
+ * (Raft §8, dissertation §6.3). The client opens a session, numbers its commands and finds the leader itself.
  *
  * <p>Commands are sent one at a time. For concurrent commands, use several clients.
  *
  * <p><b>Results.</b> As with {@link Client}, errors are returned, not thrown. After the timeout the result is the last
- * refusal ({@code TRY}, {@code CLUSTERDOWN}, {@code BUSY}, …) if no attempt was executed, or {@code UNKNOWN …} if one
- * may have been. A command that returned {@code UNKNOWN} never takes effect after a later command of this client,
- * because its session is closed first.
+ * refusal ({@code TRY}, {@code CLUSTERDOWN}, {@code BUSY}, …) if no attempt was executed, or {@code UNKNOWN …} if an
+ * attempt may have been executed. A command that returned {@code UNKNOWN} never takes effect after a later command of
+ * this client, because the client closes that command's session first.
  *
- * <p><b>Limits.</b> A session ends when it is not used for {@link Options#sessionExpiry}, or is evicted because there
- * are too many. Then a command that can't have been executed is sent in a new session; any other returns
- * {@code UNKNOWN}. With a {@link Client} that knows only the text of a reply ({@link Client#ask}), an error of the
- * machine that starts with one of Huck's error codes is mistaken for Huck's.
+ * <p><b>Limits.</b> A session ends when it is not used for {@link Options#sessionExpiry}, or when it is evicted because
+ * there are too many sessions. Then a command that can't have been executed is sent in a new session; any other command
+ * returns {@code UNKNOWN}. With a {@link Client} that knows only the text of a reply ({@link Client#ask}), a state
+ * machine error that starts with one of Huck's error codes is mistaken for an error of Huck itself.
  *
- * <p><b>Threading.</b> Thread-safe; threads take turns. Methods block, so do not call them on a node's threads.
+ * <p><b>Threading.</b> Thread-safe; concurrent calls are executed one after the other. Methods block, so do not call
+ * them on a node's threads.
  */
 public final class ExactlyOnceClient implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -42,8 +43,8 @@ public final class ExactlyOnceClient implements AutoCloseable {
     private Optional<String> leader = Optional.empty();
     private long session;
     /**
-     * A session to close before another is opened, because a command with an unknown outcome may still be pending in
-     * it.
+     * A session to close before a new session is opened, because a command with an unknown outcome may still be pending
+     * in it.
      */
     private long doubtful;
 
@@ -55,10 +56,10 @@ public final class ExactlyOnceClient implements AutoCloseable {
         /**
          * Connects to a node.
          *
-         * @param leader host:port of the leader, if a node has named it; otherwise connect to any node, preferably a
-         *     different one each time
+         * @param leader host:port of the leader, if a node has reported it; if empty, connect to any node, preferably a
+         *     different node each time
          * @return the connection; it is closed after any failure
-         * @throws IOException if that fails; the client calls this again after a pause
+         * @throws IOException if connecting fails; the client calls this method again after a pause
          */
         Client connect(Optional<String> leader) throws IOException;
     }
@@ -66,16 +67,16 @@ public final class ExactlyOnceClient implements AutoCloseable {
     /**
      * Creates a client with a timeout of 30 seconds. The session is opened with the first command.
      *
-     * @param nodes the cluster
+     * @param nodes connects to the cluster's nodes
      */
     public ExactlyOnceClient(Nodes nodes) {
         this(nodes, PATIENCE);
     }
 
     /**
-     * Creates a client. The session is opened with the first command.
+     * Creates a client with the given timeout. The session is opened with the first command.
      *
-     * @param nodes the cluster
+     * @param nodes connects to the cluster's nodes
      * @param patience how long to retry a command
      */
     public ExactlyOnceClient(Nodes nodes, Duration patience) {
@@ -87,7 +88,7 @@ public final class ExactlyOnceClient implements AutoCloseable {
      * Executes a command exactly once.
      *
      * @param name the command's name, in any case
-     * @param arguments {@code byte[]} is sent as it is, anything else as text
+     * @param arguments a {@code byte[]} is sent unchanged, any other object as text
      * @return the result
      */
     public Result send(String name, Object... arguments) {
@@ -109,7 +110,7 @@ public final class ExactlyOnceClient implements AutoCloseable {
         }
     }
 
-    /** Closes the connection, and the session if a node accepts that immediately. */
+    /** Closes the connection. Also closes the session, if the connected node accepts that within a second. */
     @Override
     public void close() {
         turn.lock();
@@ -133,13 +134,13 @@ public final class ExactlyOnceClient implements AutoCloseable {
         }
     }
 
-    /** The attempts for one command. */
+    /** Sends one command and retries it until it is answered or its deadline passes. */
     private final class Sending {
         private final long deadline;
         private long pause = FIRST_PAUSE_MILLIS;
         private Result.Error refusal =
                 new Result.Error("CLUSTERDOWN no node could be reached; the command was not executed");
-        /** An attempt may have been executed. */
+        /** Whether an earlier attempt may have been executed. */
         private boolean unknown;
 
         private boolean interrupted;
@@ -152,7 +153,7 @@ public final class ExactlyOnceClient implements AutoCloseable {
             Command tagged = null;
             while (!interrupted && System.nanoTime() - deadline < 0) {
                 if (session == 0) {
-                    // Only before the first attempt, or if no attempt can have been executed.
+                    // A session is opened only before the first attempt, or if no attempt can have been executed.
                     tagged = null;
                     open();
                     continue;
@@ -191,7 +192,7 @@ public final class ExactlyOnceClient implements AutoCloseable {
             words[1] = "DO";
             words[2] = session;
             words[3] = number;
-            // All commands with lower numbers have their results or will not be retried.
+            // Acknowledges all lower sequence numbers: those commands have their results or will not be retried.
             words[4] = number;
             words[5] = command.typedName();
             for (int i = 0; i < command.count(); i++) {
@@ -214,7 +215,7 @@ public final class ExactlyOnceClient implements AutoCloseable {
             }
         }
 
-        /** One attempt on one node, followed by a short pause if it did not succeed. */
+        /** Makes one attempt on one node, followed by a short pause if the attempt failed. */
         private Answer attempt(Command command) {
             Client open = client;
             try {
@@ -259,7 +260,7 @@ public final class ExactlyOnceClient implements AutoCloseable {
             boolean named =
                     error.message().startsWith("TRY ") || error.message().startsWith("MOVED ");
             String address = named ? error.message().substring(error.message().lastIndexOf(' ') + 1) : "";
-            // Pause from the second redirection on: nodes may point at each other, or at one that is gone.
+            // Back off from the second redirect on: nodes may redirect to each other, or to a node that is down.
             leader = address.isEmpty() ? Optional.empty() : Optional.of(address);
             if (leader.isPresent() && pause == FIRST_PAUSE_MILLIS) {
                 pause++;

@@ -3,25 +3,28 @@ package dev.huck.raft.api;
 import java.util.List;
 
 /**
- * Whether a node can serve clients, as far as it knows itself.
+ * Whether a node can serve clients, judged from the node's own state.
  *
- * @param checks what was looked at; always the same ones for a version of Huck, in the same order
+ * @param checks the individual health checks; one version of Huck always returns the same checks in the same order
  */
 public record Health(List<Check> checks) {
-    /** The check whether the node knows a leader: it fails on all nodes at once while there is none. */
+    /**
+     * The name of the check whether the node knows a leader. This check fails on all nodes at once while the cluster
+     * has no leader.
+     */
     public static final String LEADER = "leader";
 
-    /** Copies the list. */
+    /** Makes an immutable copy of the list. */
     public Health {
         checks = List.copyOf(checks);
     }
 
     /**
-     * Something that was looked at.
+     * The result of one health check.
      *
-     * @param name one word
-     * @param passed whether it is as it should be
-     * @param detail what was found, for people
+     * @param name the check's name, one word
+     * @param passed whether the check passed
+     * @param detail a human-readable description of the finding
      */
     public record Check(String name, boolean passed, String detail) {}
 
@@ -35,10 +38,10 @@ public record Health(List<Check> checks) {
     }
 
     /**
-     * The same without one of the checks.
+     * Returns a copy of this health report without the named check.
      *
-     * @param name its name, such as {@link #LEADER}
-     * @return the others
+     * @param name the check's name, such as {@link #LEADER}
+     * @return a report with the other checks
      */
     public Health without(String name) {
         return new Health(

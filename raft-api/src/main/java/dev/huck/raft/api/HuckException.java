@@ -18,7 +18,7 @@ public abstract sealed class HuckException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         /**
-         * Creates the exception.
+         * Reports that this node is not the leader.
          *
          * @param message includes the leader's address if known
          */
@@ -32,7 +32,7 @@ public abstract sealed class HuckException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         /**
-         * Creates the exception.
+         * Reports that the node can't take the request at the moment.
          *
          * @param message the reason
          */
@@ -46,7 +46,7 @@ public abstract sealed class HuckException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         /**
-         * Creates the exception.
+         * Reports an invalid request.
          *
          * @param message the reason
          */
@@ -60,9 +60,9 @@ public abstract sealed class HuckException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         /**
-         * Creates the exception.
+         * Reports a request whose outcome is unknown.
          *
-         * @param message what is known
+         * @param message what is known about the request
          */
         public OutcomeUnknown(String message) {
             super(message, null);
@@ -74,7 +74,7 @@ public abstract sealed class HuckException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         /**
-         * Creates the exception.
+         * Reports that the node has stopped.
          *
          * @param message the reason
          */
@@ -88,7 +88,7 @@ public abstract sealed class HuckException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         /**
-         * Creates the exception.
+         * Reports a disk failure or unusable data.
          *
          * @param message names the file and what to do
          * @param cause the underlying error, if any
@@ -103,9 +103,9 @@ public abstract sealed class HuckException extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         /**
-         * Creates the exception.
+         * Reports that the node can't start.
          *
-         * @param message what to change
+         * @param message says what the operator must change
          * @param cause the underlying error, if any
          */
         public StartFailed(String message, @Nullable Throwable cause) {

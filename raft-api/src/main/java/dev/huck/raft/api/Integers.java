@@ -23,8 +23,8 @@ public final class Integers {
         if (digits < 1 || digits > 19 || (bytes[at] == '0' && (digits > 1 || negative))) {
             throw notAnInteger();
         }
-        // Computed as a negative number, because that range is larger by one. An overflow of nineteen digits ends above
-        // zero.
+        // Accumulate a negative number, because the negative range is larger by one. With at most nineteen digits, an
+        // overflow makes the value positive.
         long value = 0;
         for (; at < end; at++) {
             int digit = bytes[at] - '0';

@@ -9,13 +9,14 @@ import java.util.stream.IntStream;
  * <p>Positions count all arguments after the command's name, from 1, as in Redis.
  *
  * @param access Redis's flags for the use of the keys: {@code RO}, {@code RW}, {@code OW} or {@code RM}, then
- *     {@code access}, {@code update}, {@code insert}, {@code delete}; {@code not_key} for something else, such as a
- *     channel; {@code incomplete} if there may be more keys than are found. Both together stand for keys that only the data tells,
- *     and a user needs the right to all of them
+ *     {@code access}, {@code update}, {@code insert}, {@code delete}; {@code not_key} for an argument that is not a
+ *     key, such as a channel; {@code incomplete} if the command may use more keys than the specification finds.
+ *     {@code not_key} together with {@code incomplete} stands for keys that depend on the stored data; a user then
+ *     needs permission for all keys
  * @param keyword the word before the first key, such as {@code STREAMS}; empty if the key has a fixed position
  * @param begin position of the first key, or of the number of keys if they are counted. With a keyword, the position
  *     where the search for it starts; a negative one counts from the end, and the search goes backwards
- * @param counted whether the number of keys comes right before them
+ * @param counted whether an argument with the number of keys directly precedes the keys
  * @param last distance from the first key to the last; negative counts from the end; 0 if the keys are counted
  * @param step distance between keys
  * @param limit 2 if only the first half of the remaining arguments are keys, 3 for a third, and so on; 0 or 1 for all
@@ -31,9 +32,9 @@ public record KeySpec(Set<String> access, String keyword, int begin, boolean cou
     }
 
     /**
-     * A single key.
+     * Specifies a single key.
      *
-     * @param place its position
+     * @param place the key's position
      * @return the specification
      */
     public static KeySpec at(int place) {
@@ -41,11 +42,11 @@ public record KeySpec(Set<String> access, String keyword, int begin, boolean cou
     }
 
     /**
-     * Evenly spaced keys.
+     * Specifies evenly spaced keys.
      *
      * @param first position of the first key
      * @param last position of the last key; negative counts from the end
-     * @param step distance
+     * @param step distance between keys
      * @return the specification
      */
     public static KeySpec range(int first, int last, int step) {
@@ -53,9 +54,9 @@ public record KeySpec(Set<String> access, String keyword, int begin, boolean cou
     }
 
     /**
-     * The number of keys, followed by the keys.
+     * Specifies keys that are preceded by an argument with their number.
      *
-     * @param place position of the number
+     * @param place position of the argument with the number of keys
      * @return the specification
      */
     public static KeySpec counted(int place) {
@@ -63,11 +64,11 @@ public record KeySpec(Set<String> access, String keyword, int begin, boolean cou
     }
 
     /**
-     * Keys after a keyword.
+     * Specifies keys that follow a keyword.
      *
      * @param keyword the keyword, in any case
-     * @param from position where the search for it starts; a negative one counts from the end, and the search goes
-     *     backwards
+     * @param from position where the search for the keyword starts; a negative position counts from the end, and the
+     *     search goes backwards
      * @param last distance from the first key to the last; negative counts from the end
      * @param limit 2 if only the first half of the following arguments are keys; 0 for all
      * @return the specification
@@ -90,7 +91,7 @@ public record KeySpec(Set<String> access, String keyword, int begin, boolean cou
      * Finds the keys of a command.
      *
      * @param command the command
-     * @return indexes of the arguments, from 0, as for {@link Command#bytes}; empty if the command is invalid
+     * @return indexes of the key arguments, from 0, as for {@link Command#bytes}; empty if the command is invalid
      */
     public int[] places(Command command) {
         int first = keyword.isEmpty() ? begin : afterKeyword(command);

@@ -6,13 +6,13 @@ import java.util.List;
 /**
  * A log entry in readable form.
  *
- * @param index its index
- * @param term its term; 0 if it is damaged
- * @param type what it contains
- * @param time when it was proposed, by the leader's clock; the epoch if it is damaged
+ * @param index the entry's index
+ * @param term the entry's term; 0 if the entry is damaged
+ * @param type the entry's type
+ * @param time when the entry was proposed, by the leader's clock; the epoch if the entry is damaged
  * @param commands the clients' commands, without session data; empty for other types
  * @param members the members in a configuration entry; empty for other types
- * @param damage why it can't be read; empty if it can
+ * @param damage why the entry can't be read; empty if it is intact
  */
 public record LoggedEntry(
         long index,
@@ -23,7 +23,7 @@ public record LoggedEntry(
         List<MemberInfo> members,
         String damage) {
 
-    /** Copies the lists. */
+    /** Makes immutable copies of the lists. */
     public LoggedEntry {
         commands = List.copyOf(commands);
         members = List.copyOf(members);
@@ -31,13 +31,13 @@ public record LoggedEntry(
 
     /** The type of an entry. */
     public enum Type {
-        /** The first entry of a term. */
+        /** The empty entry that a new leader appends at the start of its term. */
         NOOP,
-        /** Client commands. */
+        /** An entry with client commands. */
         COMMANDS,
-        /** The cluster's configuration. */
+        /** An entry with the cluster's configuration. */
         CONFIGURATION,
-        /** Damaged, so the type is unknown. */
+        /** A damaged entry, whose type is unknown. */
         DAMAGED
     }
 }

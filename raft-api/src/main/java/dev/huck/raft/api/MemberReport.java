@@ -5,15 +5,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What a member of the cluster says of itself.
+ * The status that a cluster member reports about itself.
  *
- * @param role its role
- * @param figures what it counts, sorted by name, such as {@code term} and {@code applied_index}; as in {@link Node#metrics}
- *     where that has them too. Members of other versions may send more or fewer; none while some member supports only versions
- *     1 and 2 of the peer protocol
+ * @param role the member's role
+ * @param figures the member's counters and gauges, sorted by name, such as {@code term} and {@code applied_index};
+ *     values that {@link Node#metrics} also has use the same names. Members of other versions may send more or fewer
+ *     values; the map is empty while some member supports only versions 1 and 2 of the peer protocol
  */
 public record MemberReport(Role role, Map<String, Long> figures) {
-    /** Copies the figures. */
+    /** Makes a sorted, immutable copy of the figures. */
     public MemberReport {
         figures = Collections.unmodifiableMap(new TreeMap<>(figures));
     }

@@ -51,7 +51,7 @@ public final class MembershipChange {
     public record Step(Kind kind, String member, String address) {}
 
     /**
-     * Starts a change.
+     * Returns a builder for a new membership change.
      *
      * @return a builder without steps
      */
@@ -77,8 +77,8 @@ public final class MembershipChange {
         private Builder() {}
 
         /**
-         * Makes the change conditional, like compare-and-set: it is rejected if the configuration has changed since
-         * this one.
+         * Makes the change conditional, like compare-and-set: the change is rejected unless the given configuration is
+         * still the current one.
          *
          * @param configurationIndex from {@link ConfigurationInfo#index}; positive
          * @return this

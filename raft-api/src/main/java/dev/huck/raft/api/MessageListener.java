@@ -1,22 +1,23 @@
 package dev.huck.raft.api;
 
-/** Gets the messages of a channel in the process of a node. Start it with {@link Node#listen}. */
+/** Receives the messages of a pub/sub channel inside a node's process. Register it with {@link Node#listen}. */
 @FunctionalInterface
 public interface MessageListener {
 
     /**
-     * Called for each message that is published, by {@link WriteContext#publish} or by clients, in the order of the log.
+     * Called for each message that is published, by {@link WriteContext#publish} or by clients, in log order.
      *
-     * <p><b>Threading.</b> The machine's thread: commands wait until this returns, so hand work on. The state that this node's
-     * reads show includes the write that published the message, at the latest when this returns.
+     * <p><b>Threading.</b> Called on the state machine's thread: commands wait until this method returns, so pass slow
+     * work to another thread. By the time this method returns, reads on this node see the write that published the
+     * message.
      *
-     * @param message the message; not modified
+     * @param message the message, which must not be modified
      */
     void received(byte[] message);
 
     /**
-     * Called when this node has taken over the state from a snapshot: messages from before are not known here. What they told about
-     * can only be read from the state.
+     * Called when this node has loaded its state from a snapshot, and so has missed the messages that were published up
+     * to that snapshot. Read the state to find out what changed.
      *
      * <p><b>Threading.</b> As for {@link #received}.
      */

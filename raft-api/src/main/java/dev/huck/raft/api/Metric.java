@@ -4,48 +4,49 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One of a node's metrics, as it was when {@link Node#measurements} was called. Names and units are Prometheus's, so that
- * every system that collects metrics can show them.
+ * One of a node's metrics, with the values that it had when {@link Node#measurements} was called. Names and units
+ * follow Prometheus's conventions, so that any monitoring system can show them.
  *
- * @param name such as {@code huck_log_sync_duration_seconds}; a counter's ends in {@code _total}
- * @param type what its value means
- * @param help one line for people
- * @param samples one for each combination of labels; none while there is nothing to tell
+ * @param name such as {@code huck_log_sync_duration_seconds}; a counter's name ends in {@code _total}
+ * @param type counter, gauge or histogram
+ * @param help a one-line, human-readable description
+ * @param samples one sample for each combination of labels; empty while the metric has no value
  */
 public record Metric(String name, Type type, String help, List<Sample> samples) {
-    /** Copies the list. */
+    /** Makes an immutable copy of the list. */
     public Metric {
         samples = List.copyOf(samples);
     }
 
-    /** What a metric's value means. No more kinds will be added. */
+    /** The type of a metric. No more types will be added. */
     public enum Type {
-        /** Only goes up, from 0 at the node's start: its rate is what counts. */
+        /** A value that starts at 0 when the node starts and only increases; monitor its rate. */
         COUNTER,
-        /** Goes up and down. */
+        /** A value that can increase and decrease. */
         GAUGE,
-        /** How often something took how long. */
+        /** A distribution of durations, counted in buckets. */
         HISTOGRAM
     }
 
     /**
-     * A value.
+     * The value of a metric for one combination of labels.
      *
-     * @param labels such as {@code to} and a member's address; often empty
-     * @param value of a counter or gauge; for a histogram, the sum of everything in it
-     * @param buckets of a histogram, else empty. Each includes those before it, and the last one is everything
+     * @param labels such as the label {@code to} with a member's address as its value; often empty
+     * @param value the value of a counter or gauge; for a histogram, the sum of all observations
+     * @param buckets the buckets of a histogram, else empty. Buckets are cumulative, so the last bucket counts all
+     *     observations
      */
     public record Sample(Map<String, String> labels, double value, List<Bucket> buckets) {
-        /** Copies both collections. */
+        /** Makes immutable copies of both collections. */
         public Sample {
             labels = Map.copyOf(labels);
             buckets = List.copyOf(buckets);
         }
 
         /**
-         * How much a histogram has counted.
+         * The number of observations in a histogram.
          *
-         * @return the count of its last bucket; 0 for other types
+         * @return the count of the last bucket; 0 for counters and gauges
          */
         public long count() {
             return buckets.isEmpty() ? 0 : buckets.get(buckets.size() - 1).count();
@@ -53,10 +54,10 @@ public record Metric(String name, Type type, String help, List<Sample> samples) 
     }
 
     /**
-     * What was at most as large as a limit.
+     * A histogram bucket, which counts the observations up to a limit.
      *
-     * @param limit inclusive; infinite for the last bucket
-     * @param count how often
+     * @param limit the inclusive upper bound; infinite for the last bucket
+     * @param count the number of observations up to the limit
      */
     public record Bucket(double limit, long count) {}
 }

@@ -3,7 +3,7 @@ package dev.huck.raft.api;
 import java.io.IOException;
 
 /**
- * Changes replicated data and returns the result for the reply.
+ * The part of a write command that changes replicated data and returns the result for the reply.
  *
  * @param <R> the result
  */
@@ -15,8 +15,8 @@ public interface Mutation<R> {
      *
      * @param context the command's log position, time and random numbers
      * @return the result
-     * @throws CommandException if the command fails; this is its result on every node
-     * @throws IOException if something outside the replicated data failed; the node no longer trusts the data and
+     * @throws CommandException if the command fails; the exception is the command's result on every node
+     * @throws IOException if something outside the replicated data failed; the node then distrusts its state and
      *     rebuilds it
      */
     R apply(WriteContext context) throws IOException;

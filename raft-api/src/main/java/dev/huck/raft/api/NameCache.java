@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** Caches the strings of command names. */
+/** Caches the lower-case strings of command names, so that parsing a command allocates no string. */
 final class NameCache {
     private static final int SIZE = 1024;
     private static final Entry[] ENTRIES = new Entry[SIZE];
@@ -13,7 +13,10 @@ final class NameCache {
 
     private NameCache() {}
 
-    /** Races are harmless: entries are immutable, and a lost one is created again. */
+    /**
+     * Returns a name in lower case. Races on the cache are harmless: entries are immutable, and a lost entry is created
+     * again.
+     */
     static String lowerCase(byte[] bytes, int start, int end) {
         int hash = 1;
         for (int i = start; i < end; i++) {

@@ -18,9 +18,9 @@ public interface Node extends AutoCloseable {
      *
      * @param directory the node's own directory; created if missing
      * @param address host:port to listen on
-     * @param machine creates an empty machine; called again whenever a snapshot is restored
+     * @param machine creates an empty state machine; called again whenever a snapshot is restored
      * @return the running node
-     * @throws HuckException if it can't start; the message says what to change
+     * @throws HuckException if the node can't start; the message says what to change
      */
     static Node open(Path directory, String address, Supplier<? extends Machine> machine) {
         return open(Options.builder().directory(directory).address(address).build(), machine);
@@ -32,9 +32,9 @@ public interface Node extends AutoCloseable {
      * {@link HuckException.StartFailed}, which {@link #awaitClose} throws and {@link NodeListener#ended} receives.
      *
      * @param options the options
-     * @param machine creates an empty machine; called again whenever a snapshot is restored
+     * @param machine creates an empty state machine; called again whenever a snapshot is restored
      * @return the running node
-     * @throws HuckException if it can't start; the message says what to change
+     * @throws HuckException if the node can't start; the message says what to change
      */
     static Node open(Options options, Supplier<? extends Machine> machine) {
         return Providers.engine(options.engine(), options.directory()).open(options, machine);
@@ -55,8 +55,8 @@ public interface Node extends AutoCloseable {
     String address();
 
     /**
-     * Waits until this node knows the leader, which may be itself. From then on commands are accepted. Commands of a
-     * {@link #client} wait for an election of normal length anyway.
+     * Waits until this node knows the leader, which may be itself. From then on commands are accepted. Calling this
+     * method is optional: the commands of a {@link #client} wait long enough for a normal election.
      *
      * @param patience the maximum time to wait
      * @return the leader's host:port; empty if none is known in time
@@ -98,8 +98,8 @@ public interface Node extends AutoCloseable {
     Map<String, Long> metrics();
 
     /**
-     * What there is to watch about this node: counters, gauges and histograms with their meanings. They are counted anyway
-     * and read now, so ask as often as you like, such as once a second.
+     * Returns the node's counters, gauges and histograms with their descriptions, for monitoring. The node maintains
+     * them in any case and this method only reads them, so it is cheap enough to call once a second.
      *
      * @return the metrics, always in the same order; empty if the engine has none
      */
@@ -110,7 +110,7 @@ public interface Node extends AutoCloseable {
     /**
      * Whether this node can serve clients.
      *
-     * @return what it knows; does not ask other nodes
+     * @return the results of the node's local checks; no other node is asked
      */
     default Health health() {
         NodeStatus status = status();
@@ -124,17 +124,19 @@ public interface Node extends AutoCloseable {
     }
 
     /**
-     * Asks a member how it is: no node, not even the leader, knows that of all others. Costs both a short message.
+     * Asks a member for its status, because no node, not even the leader, knows the status of all members. The call
+     * costs one short request and one short response.
      *
      * @param address the member's address, as in {@link NodeStatus#members}; may be this node's own
-     * @return completed within a second, on one of the node's threads; empty if the member has not answered
+     * @return a stage that is completed within a second, on one of the node's threads; its value is empty if the member
+     *     has not answered
      */
     default CompletionStage<Optional<MemberReport>> report(String address) {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 
     /**
-     * What has happened to this node lately: the same as a {@link NodeListener} is told.
+     * Returns this node's recent events, the same events that a {@link NodeListener} receives.
      *
      * @return the newest events, oldest first; at most 200
      */
@@ -143,11 +145,11 @@ public interface Node extends AutoCloseable {
     }
 
     /**
-     * Adds a running node that belongs to no cluster. It joins as a learner and becomes a voter once it has caught up.
-     * Only works on the leader.
+     * Adds a running node that belongs to no cluster. The new node joins as a learner and becomes a voter once it has
+     * caught up. Only works on the leader.
      *
      * @param address host:port of the new node
-     * @return completed when it is a voter; exceptionally with a {@link HuckException}
+     * @return completed when the new node is a voter; exceptionally with a {@link HuckException}
      */
     default CompletionStage<Void> addMember(String address) {
         return changeMembers(MembershipChange.builder().addVoter(address).build());
@@ -169,10 +171,10 @@ public interface Node extends AutoCloseable {
      *
      * <p>Fails with {@link HuckException.Busy} while another change is in progress, or if the new configuration could
      * not elect a leader without a voter that is currently unreachable or recovering. Fails with
-     * {@link HuckException.Rejected} if the configuration is no longer the one that the change is based on.
+     * {@link HuckException.Rejected} if the change is based on an outdated configuration.
      *
-     * <p>If the leader changes, the new one completes the change. To cancel a change that is waiting for new members to
-     * catch up, remove one of them.
+     * <p>If the leader changes, the new leader completes the change. To cancel a change that is waiting for new members
+     * to catch up, remove one of those members.
      *
      * @param change the change
      * @return completed when the whole change is committed; exceptionally with a {@link HuckException}, which is
@@ -184,7 +186,7 @@ public interface Node extends AutoCloseable {
      * Makes a learner a voter once it has caught up. Only works on the leader.
      *
      * @param idOrAddress the member
-     * @return completed when it is a voter; exceptionally as for {@link #changeMembers}
+     * @return completed when the member is a voter; exceptionally as for {@link #changeMembers}
      */
     default CompletionStage<Void> promote(String idOrAddress) {
         return changeMembers(MembershipChange.builder().promote(idOrAddress).build());
@@ -222,7 +224,7 @@ public interface Node extends AutoCloseable {
     /**
      * Takes a snapshot now.
      *
-     * @return completed with the last log index that it covers, once it is durable
+     * @return completed with the last log index that the snapshot covers, once the snapshot is durable
      */
     CompletionStage<Long> snapshot();
 
@@ -234,21 +236,22 @@ public interface Node extends AutoCloseable {
     CompletionStage<Void> shrinkLog();
 
     /**
-     * Waits until the node has stopped, because of {@link #close} or a failure. A node that has run out of memory is
-     * awaited for ten seconds at most; if it has not stopped by then, it may hold its port and directory until there is
-     * memory again.
+     * Waits until the node has stopped, because of {@link #close} or a failure. If the node has run out of memory, this
+     * method waits ten seconds at most; a node that has not stopped by then may hold its port and directory until
+     * memory is available again.
      *
      * @throws InterruptedException when interrupted
-     * @throws HuckException if it stopped because of a failure
+     * @throws HuckException if the node stopped because of a failure
      */
     void awaitClose() throws InterruptedException;
 
     /**
-     * Listens to a channel, as a client does that subscribes to it. For services that tell their own clients what has changed.
+     * Subscribes a listener in this process to a pub/sub channel. Meant for services that notify their own clients of
+     * changes.
      *
      * @param channel the channel
-     * @param listener gets its messages, from some point soon after this call on
-     * @return ends that
+     * @param listener receives the channel's messages, starting shortly after this call
+     * @return an action that ends the subscription
      */
     default Runnable listen(String channel, MessageListener listener) {
         throw new UnsupportedOperationException("this engine does not pass messages on inside the process");

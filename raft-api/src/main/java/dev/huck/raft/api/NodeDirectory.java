@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * The data directory of a stopped node: inspect, verify, repair and convert it. The node can't be started while this is
- * open.
+ * The data directory of a stopped node, opened to inspect, verify, repair or convert it. The node can't be started
+ * while this object is open.
  *
  * <p><b>Durability.</b> Only {@link DirectoryChange#carryOut} changes the disk; its changes are durable when it
  * returns. <b>Threading.</b> One thread at a time. <b>On failure.</b> Every method throws a {@link HuckException} if
@@ -27,7 +27,7 @@ public interface NodeDirectory extends AutoCloseable {
     }
 
     /**
-     * Describes the contents. Reads the whole log.
+     * Describes the directory's contents. Reads the whole log.
      *
      * @return everything that can be read
      */
@@ -37,8 +37,8 @@ public interface NodeDirectory extends AutoCloseable {
      * Verifies all data: both copies of the node's identity and vote, every snapshot, every log record, and that there
      * is no gap between snapshots and log.
      *
-     * @param found called for each damage as it is found
-     * @return the extent of the log and the number of damages
+     * @param found called for each damaged part as it is found
+     * @return the extent of the log and the number of damaged parts
      */
     DirectoryCheck verify(Consumer<DirectoryDamage> found);
 
@@ -69,8 +69,8 @@ public interface NodeDirectory extends AutoCloseable {
 
     /**
      * Plans to make this node the only voter of a new cluster. For disaster recovery, when a majority of the old
-     * cluster is lost for good. The new cluster gets a new id, so members of the old one can't interfere if they come
-     * back.
+     * cluster is permanently lost. The new cluster gets a new id, so members of the old cluster can't interfere if they
+     * come back.
      *
      * @return the change, not yet carried out
      * @throws HuckException.StartFailed if the node never belonged to a cluster, or its log is damaged
@@ -78,11 +78,11 @@ public interface NodeDirectory extends AutoCloseable {
     DirectoryChange forceConfiguration();
 
     /**
-     * Plans the same as {@link #forceConfiguration()}, but drops a command and everything after it. For a command that
-     * never ends, or ends the process: it does so on every node, and again after each restart.
+     * Plans the same as {@link #forceConfiguration()}, but also drops a command and everything after it from the log.
+     * Use this for a command that hangs or crashes the process, which it would do on every node and after each restart.
      *
-     * @param index the command's entry
-     * @param ordinal how many commands of that entry come before it, and stay
+     * @param index the index of the log entry that contains the command
+     * @param ordinal how many commands precede the command in that entry; those commands are kept
      * @return the change, not yet carried out
      * @throws HuckException.StartFailed if the log has no such command, or a snapshot covers it
      */

@@ -25,7 +25,7 @@ public sealed interface NodeEvent {
      * @param members the members
      */
     record ConfigurationChanged(long index, List<MemberInfo> members) implements NodeEvent {
-        /** Copies the list. */
+        /** Makes an immutable copy of the list. */
         public ConfigurationChanged {
             members = List.copyOf(members);
         }
@@ -34,43 +34,43 @@ public sealed interface NodeEvent {
     /**
      * This node has taken a snapshot, which is now durable.
      *
-     * @param index the last log index that it covers
+     * @param index the last log index that the snapshot covers
      */
     record SnapshotTaken(long index) implements NodeEvent {}
 
     /**
      * A complete snapshot was sent to a peer.
      *
-     * @param peer address
-     * @param index the last log index that it covers
+     * @param peer the peer's address
+     * @param index the last log index that the snapshot covers
      */
     record SnapshotSent(String peer, long index) implements NodeEvent {}
 
     /**
      * This node has replaced its state with a snapshot from the leader.
      *
-     * @param index the last log index that it covers
+     * @param index the last log index that the snapshot covers
      */
     record SnapshotInstalled(long index) implements NodeEvent {}
 
     /**
-     * The disk or the machine has been stalled for longer than the maximum election timeout.
+     * The disk or the state machine has been stalled for longer than the maximum election timeout.
      *
      * @param part {@code disk} or {@code machine}
      */
     record StallBegan(String part) implements NodeEvent {}
 
     /**
-     * A stall has ended.
+     * A stall of the disk or the state machine has ended.
      *
      * @param part {@code disk} or {@code machine}
-     * @param nanos how long it lasted
+     * @param nanos how long the stall lasted
      */
     record StallEnded(String part, long nanos) implements NodeEvent {}
 
     /**
-     * This node may have lost entries that it had acknowledged. Until it has them back, it neither votes nor counts
-     * towards a commit.
+     * This node may have lost entries that it had acknowledged. Until it has received those entries again, it neither
+     * votes nor counts towards a commit.
      *
      * @param loss {@code power} or {@code corruption}
      */
@@ -80,14 +80,14 @@ public sealed interface NodeEvent {
      * At startup the node could not tell where its log ended, or the log began after the newest intact snapshot. The
      * node moved the log away and is recovering.
      *
-     * @param name the name under which the damaged log is kept, until this happens again
+     * @param name the name under which the damaged log is kept, until another damaged log replaces it
      * @param damage a description of the damage
      */
     record LogSetAside(String name, String damage) implements NodeEvent {}
 
     /**
-     * At startup the node found damaged log entries, and is getting the lost ones back from other nodes. Meanwhile it
-     * votes and its acknowledgements count, but it does not lead.
+     * At startup the node found damaged log entries, and is fetching the lost entries from other nodes. Meanwhile the
+     * node votes and its acknowledgements count, but it does not become leader.
      *
      * @param lost the number of lost entries; 0 if a snapshot covers all damaged ones
      * @param damage a description of the first damage
@@ -117,29 +117,29 @@ public sealed interface NodeEvent {
     record SpaceBack(long free) implements NodeEvent {}
 
     /**
-     * The machine failed in a way that may affect only this node. It is being rebuilt from a snapshot.
+     * The state machine failed in a way that may affect only this node, and is being rebuilt from a snapshot.
      *
-     * @param index the log index at which it failed
+     * @param index the log index at which the state machine failed
      */
     record MachineFailed(long index) implements NodeEvent {}
 
     /**
-     * The machine has been rebuilt from a snapshot.
+     * The state machine has been rebuilt from a snapshot.
      *
      * @param index the last log index that the snapshot covers
      */
     record MachineRebuilt(long index) implements NodeEvent {}
 
     /**
-     * The machines of some nodes have different states at the same log index.
+     * The state machines of some nodes have different states at the same log index.
      *
-     * @param index the first log index at which they differ
-     * @param exact false if they may have differed earlier
+     * @param index the first log index at which the states differ
+     * @param exact false if the states may have differed earlier
      * @param alone address of the only node that differs from an agreeing majority, if there is one
      * @param others addresses of the nodes whose state differs from this node's
      */
     record Diverged(long index, boolean exact, Optional<String> alone, List<String> others) implements NodeEvent {
-        /** Copies the list. */
+        /** Makes an immutable copy of the list. */
         public Diverged {
             others = List.copyOf(others);
         }
@@ -148,14 +148,14 @@ public sealed interface NodeEvent {
     /**
      * This leader has not heard from a member for longer than the maximum election timeout.
      *
-     * @param peer address
+     * @param peer the member's address
      */
     record PeerSilent(String peer) implements NodeEvent {}
 
     /**
      * This leader hears from a silent member again.
      *
-     * @param peer address
+     * @param peer the member's address
      */
     record PeerBack(String peer) implements NodeEvent {}
 }

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The options of a node. Immutable; all defaults are safe.
  *
- * <p>Some options belong to the cluster, such as durability and timing. A node that joins takes them from the cluster's
- * configuration; if its own options differ, it logs that and ignores them.
+ * <p>Some options are cluster-wide, such as durability and timing. A joining node takes them from the cluster's
+ * configuration; if its own values differ, the node logs the difference and ignores its own values.
  */
 public final class Options {
     private final Builder values;
@@ -21,7 +21,7 @@ public final class Options {
     }
 
     /**
-     * Starts with the defaults.
+     * Returns a builder that starts with the default options.
      *
      * @return a builder
      */
@@ -30,7 +30,7 @@ public final class Options {
     }
 
     /**
-     * Starts with these options.
+     * Returns a builder that starts with these options.
      *
      * @return a builder
      */
@@ -63,11 +63,12 @@ public final class Options {
 
     /**
      * The cluster to join: host:port of one or more members, separated by commas. The node tries all of them, and all
-     * addresses of each host name, until one accepts it. Names that can't be resolved yet are looked up again.
+     * addresses of each host name, until a member accepts the node. Names that can't be resolved yet are looked up
+     * again.
      *
-     * <p>Ignored if the node already belongs to a cluster. But if it is the only member there and the address belongs
-     * to another cluster, the node stops: its directory was first opened without this option and so created its own
-     * cluster.
+     * <p>Ignored if the node already belongs to a cluster. But if the node is the only member of its cluster and the
+     * address belongs to another cluster, the node stops: its directory was first opened without this option, and so
+     * created its own cluster.
      *
      * @return the addresses; if empty, a node with a new directory creates its own cluster
      */
@@ -76,22 +77,24 @@ public final class Options {
     }
 
     /**
-     * How many nodes that start with empty directories form a cluster together. They find each other by {@link #join}, which may
-     * name all of them or a host name with several addresses, or by {@link #discover}. Until that many are there, none of them
-     * creates a cluster; if there is one already, they join it. All need the same number. Ignored if the node already belongs to
-     * a cluster.
+     * How many nodes with empty directories bootstrap a cluster together. They find each other through {@link #join},
+     * which may list all of them or a host name with several addresses, or through {@link #discover}. No node creates a
+     * cluster until that many nodes are present; if a cluster exists already, the nodes join it. All nodes need the
+     * same number. Ignored if the node already belongs to a cluster.
      *
-     * <p>There is never more than one cluster while fewer than twice this number of empty directories are started for it.
+     * <p>At most one cluster is created, as long as fewer than twice this number of nodes with empty directories are
+     * started for it.
      *
-     * @return the number; default 0: a new directory creates its own cluster, or joins one
+     * @return the number; default 0: a node with a new directory creates its own cluster, or joins one
      */
     public int expect() {
         return values.expect;
     }
 
     /**
-     * The name under which nodes find each other on the network. Without {@link #expect}, a node with a new directory only joins
-     * a cluster that is there. Needs a {@link dev.huck.raft.api.spi.DiscoveryProvider}, such as {@code discovery-mdns}.
+     * The name under which nodes find each other on the network. Without {@link #expect}, a node with a new directory
+     * only joins an existing cluster. Needs a {@link dev.huck.raft.api.spi.DiscoveryProvider}, such as
+     * {@code discovery-mdns}.
      *
      * @return the name; empty by default
      */
@@ -105,10 +108,10 @@ public final class Options {
     }
 
     /**
-     * Whether a node that joins with an empty directory replaces the member with its id or address, whose data is lost.
-     * The old member is removed once it has been silent for the maximum election timeout, and this node becomes a voter
-     * once it has caught up. Without this option the node is refused until somebody removes the old member. It has no
-     * effect if the directory is not empty.
+     * Whether a node that joins with an empty directory replaces the member that has the same id or address and has
+     * lost its data. The old member is removed once it has been silent for the maximum election timeout, and this node
+     * becomes a voter once it has caught up. Without this option the node is refused until an operator removes the old
+     * member. The option has no effect if the directory is not empty.
      *
      * @return default false
      */
@@ -117,10 +120,11 @@ public final class Options {
     }
 
     /**
-     * Whether a node that has created a cluster gives it up when an operator adds the node to another one ({@code RAFT SERVER
-     * ADD}). It does so only if its own has never had a write or another member. The node then stops: {@link Node#awaitClose}
-     * throws {@link HuckException.Stopped} with the code {@code INVITED}, and the node joins when it is opened again.
-     * {@code huck-server} sets this option and does that.
+     * Whether a node that has created its own cluster abandons that cluster when an operator adds the node to another
+     * cluster ({@code RAFT SERVER ADD}). The node does so only if its own cluster has never had a write or another
+     * member. The node then stops: {@link Node#awaitClose} throws {@link HuckException.Stopped} with the code
+     * {@code INVITED}, and the node joins when it is opened again. {@code huck-server} sets this option and reopens the
+     * node.
      *
      * @return default false
      */
@@ -129,9 +133,10 @@ public final class Options {
     }
 
     /**
-     * Whether a machine without a {@link CommandTable} is refused at the start if it handles a command that the node answers
-     * itself, such as {@code TIME}. If false, the node only logs a warning, as older programs may have such commands. A table
-     * that declares one is always refused. {@code huck-server} sets this option.
+     * Whether the node refuses to start if a state machine without a {@link CommandTable} handles a built-in command,
+     * such as {@code TIME}, which the node answers itself. If false, the node only logs a warning, because older
+     * programs may have such commands. A table that declares a built-in command is always refused. {@code huck-server}
+     * sets this option.
      *
      * @return default false
      */
@@ -169,7 +174,9 @@ public final class Options {
         return values.transport;
     }
 
-    /** @return when nodes acknowledge a write; default {@link Durability#HIGH}. Belongs to the cluster */
+    /**
+     * @return when nodes acknowledge a write; default {@link Durability#HIGH}. Cluster-wide
+     */
     public Durability durability() {
         return values.durability;
     }
@@ -181,7 +188,7 @@ public final class Options {
 
     /**
      * Whether followers and learners serve {@link Consistency#MEDIUM} and {@link Consistency#HIGH} reads themselves,
-     * after asking the leader for a read index. Both are then served as {@code HIGH}.
+     * after asking the leader for a read index. Both levels are then served as {@code HIGH}.
      *
      * @return default false
      */
@@ -191,7 +198,7 @@ public final class Options {
 
     /**
      * Whether the leader compresses long commands, which saves disk space and network traffic and costs processor time.
-     * It starts once all members can read them; older builds can't.
+     * Compression starts once all members can read compressed entries, which older builds can't.
      *
      * @return default false
      */
@@ -209,7 +216,7 @@ public final class Options {
     }
 
     /**
-     * What nodes that don't lead do with commands that only the leader can answer.
+     * How followers and learners handle commands that only the leader can answer.
      *
      * @return default {@link Redirect#FORWARD}
      */
@@ -220,43 +227,44 @@ public final class Options {
     /**
      * How long commands wait for a leader before they are refused.
      *
-     * @return zero to refuse them at once; default 3 s
+     * @return the timeout; zero refuses the commands at once; default 3 s
      */
     public Duration leaderPatience() {
         return values.leaderPatience;
     }
 
     /**
-     * The password of the user {@code default}. It is a way in that no command can close.
+     * The password of the user {@code default}. No command can disable this login.
      *
-     * @return empty if clients need none, which is only possible on loopback or if {@link #insecure} is set
+     * @return the password; empty if clients need none, which is only allowed on loopback or if {@link #insecure} is
+     *     set
      */
     public Optional<String> password() {
         return Optional.ofNullable(values.password);
     }
 
     /**
-     * A secret that nodes prove to each other before anything else that they say counts. Not the clients' password: anyone who
-     * knows it can change everything.
+     * A shared secret with which nodes authenticate each other before they exchange messages. It is separate from the
+     * clients' password, because anyone who knows the peer secret can change all data.
      *
-     * @return the same on all nodes; empty by default
+     * @return the secret, which must be the same on all nodes; empty by default
      */
     public Optional<String> peerSecret() {
         return Optional.ofNullable(values.peerSecret);
     }
 
     /**
-     * What peers may still prove instead of {@link #peerSecret}, while the nodes of a running cluster are restarted one by one
-     * with a new one: the secret before, or {@code none} if there was none.
+     * The previous peer secret, which is accepted in addition to {@link #peerSecret} while the nodes of a running
+     * cluster are restarted one by one with a new secret. The value {@code none} accepts peers without a secret.
      *
-     * @return empty by default: nothing else counts
+     * @return the previous secret; empty by default, so that only the current secret is accepted
      */
     public Optional<String> peerSecretBefore() {
         return Optional.ofNullable(values.peerSecretBefore);
     }
 
     /**
-     * The node's certificate and those that issued it, in PEM. Read again when it changes.
+     * The node's TLS certificate and its chain of issuers, in PEM. The file is read again when it changes.
      *
      * @return the file; empty if the node doesn't speak TLS
      */
@@ -270,9 +278,9 @@ public final class Options {
     }
 
     /**
-     * The authorities that issue the certificates of nodes and clients, in PEM.
+     * The certificate authorities that issue the certificates of nodes and clients, in PEM.
      *
-     * @return the file; empty to trust those that the JDK trusts
+     * @return the file; empty to trust the JDK's default authorities
      */
     public Optional<Path> tlsCa() {
         return Optional.ofNullable(values.tlsCa);
@@ -298,9 +306,9 @@ public final class Options {
     }
 
     /**
-     * Whether this node, as leader, lets learners send snapshots to nodes that need one, or followers if there are no
-     * learners. That spares the leader's disk and network; it sends snapshots itself only if the others can't. Takes
-     * effect once all members support version 2 of the peer protocol.
+     * Whether this node, as leader, delegates the sending of snapshots to learners, or to followers if there are no
+     * learners. That spares the leader's disk and network; the leader sends a snapshot itself only if the other members
+     * can't. Takes effect once all members support version 2 of the peer protocol.
      *
      * @return default false
      */
@@ -331,17 +339,23 @@ public final class Options {
         return Optional.ofNullable(values.listener);
     }
 
-    /** @return the interval between a leader's heartbeats; default 100 ms. Belongs to the cluster */
+    /**
+     * @return the interval between a leader's heartbeats; default 100 ms. Cluster-wide
+     */
     public Duration heartbeat() {
         return values.heartbeat;
     }
 
-    /** @return the minimum election timeout, at least three heartbeats; default 600 ms. Belongs to the cluster */
+    /**
+     * @return the minimum election timeout, at least three heartbeats; default 600 ms. Cluster-wide
+     */
     public Duration electionTimeoutMin() {
         return values.electionTimeoutMin;
     }
 
-    /** @return the maximum election timeout; default 1,200 ms. Belongs to the cluster */
+    /**
+     * @return the maximum election timeout; default 1,200 ms. Cluster-wide
+     */
     public Duration electionTimeoutMax() {
         return values.electionTimeoutMax;
     }
@@ -352,8 +366,9 @@ public final class Options {
     }
 
     /**
-     * How long the node tries to join. Then it stops with a {@link HuckException.StartFailed} whose cause is a
-     * {@link java.util.concurrent.TimeoutException}; starting it again may help.
+     * How long the node tries to join a cluster. After this timeout the node stops with a
+     * {@link HuckException.StartFailed} whose cause is a {@link java.util.concurrent.TimeoutException}; starting the
+     * node again may help.
      *
      * @return the time; default 30 s
      */
@@ -377,7 +392,7 @@ public final class Options {
     }
 
     /**
-     * How long an exactly-once session lasts without a command, in replicated time. Belongs to the cluster.
+     * How long an exactly-once session lasts without a command, in replicated time. This option is cluster-wide.
      *
      * @return default 1 hour; at most 10 years
      */
@@ -386,8 +401,8 @@ public final class Options {
     }
 
     /**
-     * The maximum number of exactly-once sessions; beyond it the one that has been idle the longest is evicted. Belongs
-     * to the cluster.
+     * The maximum number of exactly-once sessions; beyond this limit the session that has been idle the longest is
+     * evicted. This option is cluster-wide.
      *
      * @return default 10,000
      */
@@ -396,8 +411,8 @@ public final class Options {
     }
 
     /**
-     * The maximum size of a session's unacknowledged replies, in bytes; beyond it further commands are refused. A
-     * longer reply is sent once and not kept for retries. Belongs to the cluster.
+     * The maximum size of a session's unacknowledged replies, in bytes; beyond this limit further commands are refused.
+     * A single longer reply is sent once and not kept for retries. This option is cluster-wide.
      *
      * @return default 256 KiB
      */
@@ -406,8 +421,8 @@ public final class Options {
     }
 
     /**
-     * The maximum size of all sessions together, in bytes; beyond it those that have been idle the longest are evicted.
-     * Belongs to the cluster.
+     * The maximum size of all sessions together, in bytes; beyond this limit the sessions that have been idle the
+     * longest are evicted. This option is cluster-wide.
      *
      * @return default 64 MiB
      */
@@ -416,9 +431,10 @@ public final class Options {
     }
 
     /**
-     * Memory for pending commands. With a small heap the engine uses less: an eighth of the heap.
+     * The memory limit for pending commands. The engine uses at most an eighth of the heap, even if this limit is
+     * higher.
      *
-     * @return bytes; beyond that, new commands are refused with {@code BUSY}; default 256 MiB
+     * @return the limit in bytes, beyond which new commands are refused with {@code BUSY}; default 256 MiB
      */
     public long memoryBudgetBytes() {
         return values.memoryBudgetBytes;
@@ -455,9 +471,10 @@ public final class Options {
     }
 
     /**
-     * A snapshot file of any node, to start a new cluster from: with its data, its time and its clients' sessions. Only
-     * used if the directory is empty, or was filled from the same file; with other data in it, the node does not start.
-     * Other nodes then join with empty directories.
+     * A backup, which is a snapshot file of any node, from which to start a new cluster with the backup's data,
+     * replicated time and client sessions. The backup is used only if the directory is empty, or was restored from the
+     * same file; if the directory has other data, the node does not start. The other nodes then join with empty
+     * directories.
      *
      * @return the file; empty by default
      */
@@ -471,8 +488,8 @@ public final class Options {
     }
 
     /**
-     * @return the wall clock. While this node leads, replicated time follows it. It may jump in either direction; replicated
-     *     time never goes back. Default: the system's
+     * @return the wall clock. While this node leads, replicated time follows this clock. The clock may jump in either
+     *     direction; replicated time never goes back. Default: the system clock
      */
     public InstantSource clock() {
         return values.clock;
@@ -482,7 +499,7 @@ public final class Options {
     public static final class Builder {
         private static final int MAX_ID_LENGTH = 255;
         private static final int MOST_EXPECTED = 99;
-        /** As in DNS. */
+        /** The maximum length of a DNS label. */
         private static final int LONGEST_LABEL = 63;
 
         private Path directory = Path.of("data");
@@ -836,7 +853,7 @@ public final class Options {
         /**
          * Sets {@link Options#learner}.
          *
-         * @param value the option
+         * @param value whether to join as a learner
          * @return this
          */
         public Builder learner(boolean value) {
@@ -847,7 +864,7 @@ public final class Options {
         /**
          * Sets {@link Options#readmit}.
          *
-         * @param value the option
+         * @param value whether to replace the member whose data is lost
          * @return this
          */
         public Builder readmit(boolean value) {
@@ -870,7 +887,7 @@ public final class Options {
         /**
          * Sets {@link Options#protocolMax}.
          *
-         * @param value the option
+         * @param value the version; 0 for the newest
          * @return this
          */
         public Builder protocolMax(int value) {

@@ -3,10 +3,10 @@ package dev.huck.raft.api;
 import java.time.Instant;
 
 /**
- * Something that has happened to a node.
+ * An event in a node's history, as returned by {@link Node#pastEvents}.
  *
- * @param number counts the node's events since its start, from 1
- * @param time when, by the node's clock
- * @param event what
+ * @param number the event's sequence number since the node started, from 1
+ * @param time when the event happened, by the node's clock
+ * @param event the event
  */
 public record PastEvent(long number, Instant time, NodeEvent event) {}

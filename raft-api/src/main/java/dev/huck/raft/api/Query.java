@@ -3,7 +3,7 @@ package dev.huck.raft.api;
 import java.io.IOException;
 
 /**
- * Reads replicated data.
+ * The part of a read command that reads replicated data and returns the result for the reply.
  *
  * @param <R> the result
  */
@@ -14,7 +14,7 @@ public interface Query<R> {
      * Reads replicated data.
      *
      * @param context the log position and time of the state
-     * @return what was read
+     * @return the result for the reply
      * @throws CommandException if the command fails
      * @throws IOException if something outside the replicated data failed
      */

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
 
-/** The log position and replicated time of a state. */
+/** The log position and replicated time of the state that a command sees. */
 public interface ReadContext {
 
     /**
@@ -15,9 +15,9 @@ public interface ReadContext {
     long index();
 
     /**
-     * The replicated time: the timestamp that the leader put into the entry, which is the same on every node. It
-     * follows the leader's wall clock but never goes backwards or stands still, even across leader changes, replays and
-     * restores: if a leader's clock is behind, time continues from the previous timestamp.
+     * The replicated time: the timestamp that the leader put into the entry, which is the same on every node.
+     * Replicated time follows the leader's wall clock but never goes backwards or stands still, even across leader
+     * changes, replays and restores: if a leader's clock is behind, time continues from the previous timestamp.
      *
      * @return nanoseconds since the epoch; 0 before the first stamped entry
      */
@@ -34,8 +34,8 @@ public interface ReadContext {
     }
 
     /**
-     * The current time, to show how much time is left. A read sees the clock of the node that answers it, and so a time that
-     * goes on while nothing is written. In writes it is {@link #nanos}.
+     * The current time, for reporting a remaining time such as a TTL. A read gets the clock of the node that answers
+     * it, which advances even while there are no writes. A write gets {@link #nanos}.
      *
      * @return nanoseconds since the epoch, at least {@link #nanos}
      */
@@ -44,24 +44,27 @@ public interface ReadContext {
     }
 
     /**
-     * Whether a time has come, for good: every later command, on every node and under every leader, will see the same. If
-     * only the node's clock says so, the leader's time is first written to the log, and then the read runs again. So call this
-     * where something may have expired, and show {@link #clock} where a client asks for the time that is left.
+     * Whether a point in time has definitely passed: every later command, on every node and under every leader, will
+     * agree. If the time has passed only by the node's clock, the leader's current time is first written to the log,
+     * and then the read runs again. Use this method to decide whether something has expired, and {@link #clock} to
+     * report the remaining time.
      *
      * @param nanos nanoseconds since the epoch
-     * @return whether it has come
+     * @return true if the time has passed
      */
     default boolean isPast(long nanos) {
         return nanos <= nanos();
     }
 
     /**
-     * Lets a read lead to a write, for what only this node has seen: which keys are in use, for instance. The node sends the write
-     * like a client with all rights, once, and drops the reply. So it is lost if the node stops or no leader is reached. In a write
-     * this does nothing: every node runs that, and can do the same at once or in a {@linkplain Machine#tick tick}.
+     * Lets a read schedule a write, to replicate a fact that only this node has seen, such as which keys were accessed.
+     * The node sends the write once, with all permissions, and discards the reply, so the write is lost if the node
+     * stops or no leader is reached. In a write this method does nothing: every node executes the write, and can make
+     * the change at once or in a {@linkplain Machine#tick tick}.
      *
-     * @param delay how long to wait, so that one write can stand for many reads
-     * @param write called on the machine's thread after that time; it must not change replicated data
+     * @param delay how long to wait before sending the write, so that one write can cover many reads
+     * @param write supplies the write command; called on the state machine's thread after the delay, and must not
+     *     change replicated data
      */
     default void propose(Duration delay, Supplier<Command> write) {}
 }

@@ -11,7 +11,7 @@ public interface ReadHandler {
      *
      * @param context the log position and time of the state
      * @param command the command and its arguments
-     * @param reply takes exactly one reply; never throws
+     * @param reply receives exactly one reply; its methods never throw
      * @throws IOException if something outside the replicated data failed
      */
     void run(ReadContext context, Command command, Reply reply) throws IOException;

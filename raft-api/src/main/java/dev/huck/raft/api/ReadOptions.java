@@ -8,9 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Options for one read. Immutable.
  *
  * @param consistency the consistency level; null for the default of the connection or the node
- * @param maxStale for {@link Consistency#LOW}: how stale the data may be. It includes everything that was acknowledged
- *     up to this long before the command arrived, as confirmed by the leader and measured with the node's monotonic
- *     clock. Null for no limit; zero for a linearizable read
+ * @param maxStale for {@link Consistency#LOW}: how stale the data may be. The read sees every write that was
+ *     acknowledged at least this long before the command arrived, as confirmed by the leader and measured with the
+ *     node's monotonic clock. Null for no limit; zero for a linearizable read
  * @param minIndex at any level: the log index that must have been applied, such as another client's
  *     {@link Client#lastIndex}; 0 for none
  */
@@ -19,7 +19,7 @@ public record ReadOptions(@Nullable Consistency consistency, @Nullable Duration 
     public static final ReadOptions DEFAULT = new ReadOptions(null, null, 0);
 
     /**
-     * Checks the values.
+     * Rejects negative values.
      *
      * @throws IllegalArgumentException for a negative limit
      */
@@ -33,7 +33,7 @@ public record ReadOptions(@Nullable Consistency consistency, @Nullable Duration 
     }
 
     /**
-     * Options with only a consistency level.
+     * Returns read options with only a consistency level.
      *
      * @param consistency the consistency level
      * @return the options
@@ -43,7 +43,7 @@ public record ReadOptions(@Nullable Consistency consistency, @Nullable Duration 
     }
 
     /**
-     * Limits the staleness in time.
+     * Returns a copy that limits how stale the data may be.
      *
      * @param bound the limit, not negative
      * @return the options
@@ -53,7 +53,7 @@ public record ReadOptions(@Nullable Consistency consistency, @Nullable Duration 
     }
 
     /**
-     * Requires a log index to be applied.
+     * Returns a copy that requires a log index to be applied before the read.
      *
      * @param index the index, not negative
      * @return the options

@@ -1,13 +1,15 @@
 package dev.huck.raft.api;
 
-/** What a node that doesn't lead does with a command that only the leader can answer. */
+/** How a follower or learner handles a command that only the leader can answer. */
 public enum Redirect {
-    /** Forwards it to the leader and returns its reply. */
+    /** Forwards the command to the leader and returns the leader's reply. */
     FORWARD,
     /** Answers {@code MOVED slot host:port}, which clients of Redis Cluster follow. */
     MOVED,
-    /** Answers {@code TRY host:port}. */
+    /** Answers {@code TRY host:port} with the leader's address. */
     TRY,
-    /** Answers {@code READONLY}, for clients that ask a Redis Sentinel for the leader; every node is one. */
+    /**
+     * Answers {@code READONLY}, for clients that ask a Redis Sentinel for the leader; every node acts as a Sentinel.
+     */
     SENTINEL
 }

@@ -12,19 +12,19 @@ import org.jspecify.annotations.Nullable;
 public interface Reply {
 
     /**
-     * A status (simple string).
+     * Writes a status (simple string).
      *
      * @param text the status; line breaks are replaced by spaces
      */
     void simple(String text);
 
-    /** The status {@code OK}. */
+    /** Writes the status {@code OK}. */
     default void ok() {
         simple("OK");
     }
 
     /**
-     * An error.
+     * Writes an error.
      *
      * @param message starts with an error code in capitals, as in {@code ERR no such key}; line breaks are replaced by
      *     spaces
@@ -32,32 +32,32 @@ public interface Reply {
     void error(String message);
 
     /**
-     * An integer.
+     * Writes an integer.
      *
      * @param value the value
      */
     void integer(long value);
 
     /**
-     * A byte string (bulk string).
+     * Writes a part of an array as a byte string (bulk string).
      *
-     * @param bytes the array; not used after this returns
+     * @param bytes the array; not retained after this method returns
      * @param offset index of the first byte
      * @param length number of bytes
      */
     void bulk(byte[] bytes, int offset, int length);
 
     /**
-     * A byte string (bulk string).
+     * Writes a byte string (bulk string).
      *
-     * @param bytes the bytes; not used after this returns
+     * @param bytes the bytes; not retained after this method returns
      */
     default void bulk(byte[] bytes) {
         bulk(bytes, 0, bytes.length);
     }
 
     /**
-     * A string, encoded as UTF-8.
+     * Writes text as a bulk string, encoded as UTF-8.
      *
      * @param text the text
      */
@@ -66,8 +66,9 @@ public interface Reply {
     }
 
     /**
-     * Any value, as the type that fits: null, booleans, integers, floating-point numbers, {@code byte[]}, text, an
-     * {@link java.util.Optional}, and lists, arrays, sets and maps of these. Anything else is written as text.
+     * Writes a Java value as the matching RESP type: null, booleans, integers, floating-point numbers, {@code byte[]},
+     * text, an {@link java.util.Optional}, and lists, arrays, sets and maps of these. Any other object is written as
+     * text.
      *
      * @param value the value
      */
@@ -75,35 +76,36 @@ public interface Reply {
         Values.write(value, this);
     }
 
-    /** Null; a null bulk string in RESP2. */
+    /** Writes null; a null bulk string in RESP2. */
     void nil();
 
-    /** Null instead of an array; a null array in RESP2. */
+    /** Writes null in place of an array; a null array in RESP2. */
     void nilArray();
 
     /**
-     * The header of an array.
+     * Writes the header of an array.
      *
      * @param size number of elements that follow
      */
     void array(int size);
 
     /**
-     * The header of a map; an array of twice the size in RESP2.
+     * Writes the header of a map; an array of twice the size in RESP2.
      *
      * @param size number of pairs that follow
      */
     void map(int size);
 
     /**
-     * The header of a set; an array in RESP2.
+     * Writes the header of a set; an array in RESP2.
      *
      * @param size number of elements that follow
      */
     void set(int size);
 
     /**
-     * The header of an array of pairs; in RESP2, of an array of all their elements. Begin each with {@link #pair}.
+     * Writes the header of an array of pairs, which RESP2 flattens into one array of all elements. Begin each pair with
+     * {@link #pair}.
      *
      * @param size number of pairs that follow
      */
@@ -115,7 +117,8 @@ public interface Reply {
     default void pair() {}
 
     /**
-     * The header of a map that is an array of pairs in RESP2, as the reply of {@code XREAD}. Begin each with {@link #entry}.
+     * Writes the header of a map that is an array of pairs in RESP2, like the reply of {@code XREAD}. Begin each entry
+     * with {@link #entry}.
      *
      * @param size number of entries that follow
      */
@@ -129,14 +132,14 @@ public interface Reply {
     }
 
     /**
-     * A floating-point number; a bulk string in RESP2.
+     * Writes a floating-point number; a bulk string in RESP2.
      *
      * @param value the value
      */
     void decimal(double value);
 
     /**
-     * A floating-point number that is already formatted; a bulk string in RESP2.
+     * Writes a floating-point number that is already formatted; a bulk string in RESP2.
      *
      * @param number such as {@code 3.0e20} or {@code inf}
      */
@@ -145,14 +148,14 @@ public interface Reply {
     }
 
     /**
-     * True or false; 1 or 0 in RESP2.
+     * Writes true or false; 1 or 0 in RESP2.
      *
      * @param value the value
      */
     void bool(boolean value);
 
     /**
-     * Human-readable text, such as that of {@code INFO}; a bulk string in RESP2.
+     * Writes human-readable text, such as the output of {@code INFO}; a bulk string in RESP2.
      *
      * @param text the text
      */

@@ -11,7 +11,7 @@ public interface Responder<R> {
     /**
      * Writes exactly one reply.
      *
-     * @param reply takes the reply
+     * @param reply receives the reply
      * @param result the result of the {@link Mutation} or {@link Query}
      */
     void respond(Reply reply, R result);

@@ -9,33 +9,33 @@ import org.jspecify.annotations.Nullable;
 public sealed interface Result {
 
     /**
-     * A status (simple string).
+     * A status reply (simple string).
      *
      * @param text the text
      */
     record Simple(String text) implements Result {}
 
     /**
-     * An error.
+     * An error reply.
      *
      * @param message starts with an error code
      */
-    @SuppressWarnings("JavaLangClash") // always written Result.Error
+    @SuppressWarnings("JavaLangClash") // always qualified as Result.Error
     record Error(String message) implements Result {}
 
     /**
-     * An integer.
+     * An integer reply.
      *
      * @param value the value
      */
     record Int(long value) implements Result {}
 
     /**
-     * A byte string (bulk string).
+     * A byte string reply (bulk string).
      *
      * @param bytes the bytes; not copied
      */
-    @SuppressWarnings("ArrayRecordComponent") // equality and text are spelled out below
+    @SuppressWarnings("ArrayRecordComponent") // equals, hashCode and toString are overridden
     record Bulk(byte[] bytes) implements Result {
         @Override
         public boolean equals(@Nullable Object other) {
@@ -53,18 +53,18 @@ public sealed interface Result {
         }
     }
 
-    /** Null. */
+    /** A null reply. */
     record Nil() implements Result {}
 
     /**
-     * A floating-point number.
+     * A floating-point reply.
      *
      * @param value the value
      */
     record Decimal(double value) implements Result {}
 
     /**
-     * True or false.
+     * A boolean reply.
      *
      * @param value the value
      */
@@ -76,7 +76,7 @@ public sealed interface Result {
      * @param elements the elements
      */
     record Array(List<Result> elements) implements Result {
-        /** Copies the list. */
+        /** Makes an immutable copy of the list. */
         public Array {
             elements = List.copyOf(elements);
         }
@@ -85,7 +85,7 @@ public sealed interface Result {
     /**
      * Whether this is an error.
      *
-     * @return true if it is
+     * @return true for an error reply
      */
     default boolean isError() {
         return this instanceof Error;
@@ -105,7 +105,7 @@ public sealed interface Result {
     }
 
     /**
-     * Returns the value of an integer.
+     * Returns the value of an integer reply.
      *
      * @return the value
      * @throws CommandException if this is an error

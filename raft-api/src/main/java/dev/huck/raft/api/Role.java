@@ -2,14 +2,14 @@ package dev.huck.raft.api;
 
 /** A node's current role in its cluster. */
 public enum Role {
-    /** Follows the leader, or waits for one to be elected. */
+    /** The node follows the leader, or waits for a leader to be elected. */
     FOLLOWER,
-    /** Stands for election. */
+    /** The node is a candidate in an election. */
     CANDIDATE,
-    /** Is the leader. */
+    /** The node is the leader. */
     LEADER,
-    /** Receives the log but does not vote. */
+    /** The node receives the log but does not vote. */
     LEARNER,
-    /** Has stopped. */
+    /** The node has stopped. */
     SHUTDOWN
 }

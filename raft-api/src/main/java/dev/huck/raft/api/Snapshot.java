@@ -3,15 +3,15 @@ package dev.huck.raft.api;
 import java.io.DataOutput;
 import java.io.IOException;
 
-/** The machine's state at one log index, captured so that it can be written while commands continue. */
+/** The state machine's state at one log index, captured so that it can be written while commands continue. */
 @FunctionalInterface
 public interface Snapshot {
 
     /**
      * Writes the captured state. Called at most once, on a background thread, so it must not access data that commands
-     * change. A {@linkplain #blocking blocking} snapshot is written on the machine's thread instead.
+     * change. A {@linkplain #blocking blocking} snapshot is written on the state machine's thread instead.
      *
-     * @param out takes the state; {@link Machine#restore} reads it back
+     * @param out receives the state; {@link Machine#restore} reads it back
      * @throws IOException if writing fails; the snapshot is abandoned and the log kept
      */
     void writeTo(DataOutput out) throws IOException;
@@ -20,9 +20,9 @@ public interface Snapshot {
     default void discard() {}
 
     /**
-     * A snapshot that is written while commands wait. Simple, but only suitable for small states.
+     * Returns a snapshot that is written while commands wait. Simple, but only suitable for small states.
      *
-     * @param writer writes the live state, on the machine's thread
+     * @param writer writes the live state, on the state machine's thread
      * @return the snapshot
      */
     static Snapshot blocking(Snapshot writer) {
@@ -32,14 +32,14 @@ public interface Snapshot {
     /**
      * Disables snapshots: the whole log is kept and replayed at every start.
      *
-     * @return the constant for this
+     * @return the marker for disabled snapshots
      */
     static Snapshot disabled() {
         return BlockingSnapshot.DISABLED;
     }
 
     /**
-     * Whether this is written while commands wait.
+     * Whether commands wait while this snapshot is written.
      *
      * @return true for a snapshot from {@link #blocking}
      */

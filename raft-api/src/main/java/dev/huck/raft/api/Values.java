@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Writes Java's values as replies. */
+/** Writes Java objects as replies of the matching RESP type. */
 final class Values {
     private Values() {}
 

@@ -3,11 +3,11 @@ package dev.huck.raft.api;
 /**
  * A range of supported versions.
  *
- * @param oldest the oldest, at least 1
- * @param newest the newest, at least the oldest
+ * @param oldest the oldest supported version, at least 1
+ * @param newest the newest supported version, at least the oldest
  */
 public record VersionRange(int oldest, int newest) {
-    /** Only version 1: the default. */
+    /** The default range, which contains only version 1. */
     public static final VersionRange ONE = new VersionRange(1, 1);
 
     /** Checks the bounds. */

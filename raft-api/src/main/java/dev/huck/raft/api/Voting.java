@@ -2,15 +2,15 @@ package dev.huck.raft.api;
 
 /** A member's voting status. */
 public enum Voting {
-    /** Does not vote until it is promoted. */
+    /** The member does not vote until it is promoted. */
     LEARNER,
-    /** Does not vote yet; becomes a voter automatically once it has caught up. */
+    /** The member does not vote yet, and becomes a voter automatically once it has caught up. */
     JOINING,
-    /** Votes. */
+    /** The member votes. */
     VOTER,
-    /** Votes; is removed once its replacements have caught up. */
+    /** The member votes, and is removed once its replacements have caught up. */
     LEAVING,
-    /** Votes; becomes a learner once its replacements have caught up. */
+    /** The member votes, and becomes a learner once its replacements have caught up. */
     RETREATING,
     /** In a joint configuration: votes only in the new configuration. */
     INCOMING,

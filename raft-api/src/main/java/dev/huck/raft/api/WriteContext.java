@@ -19,7 +19,7 @@ public interface WriteContext extends ReadContext {
     /**
      * The command's position within its log entry. (index, ordinal) identifies a command.
      *
-     * @return from 0
+     * @return the position, from 0
      */
     int ordinal();
 
@@ -40,110 +40,121 @@ public interface WriteContext extends ReadContext {
     RandomGenerator random();
 
     /**
-     * Whether a user may run a command, by the rights that the user has at this place in the log. The answer depends on the
-     * command's keys and categories, so changing those needs a new {@linkplain #version version}.
+     * Whether a user may run a command, according to the user's permissions at this position in the log. The answer
+     * depends on the command's keys and categories, so changing those needs a new {@linkplain #version version}.
      *
-     * @param user from {@link Caller#limitedUser}; null for one who may do everything
-     * @param command one of the machine's or the node's
-     * @param isTried true if the command is about to run, so that a refusal belongs in {@code ACL LOG}; false for a question
-     * @return the same on every node
+     * @param user the name from {@link Caller#limitedUser}; null for a user with all permissions
+     * @param command a command of the state machine, or a built-in command
+     * @param isTried true if the command is about to run, so that a denial is recorded in {@code ACL LOG}; false to
+     *     only query the permission
+     * @return the permission, which is the same on every node
      */
     default Permission permission(@Nullable String user, Command command, boolean isTried) {
         return user == null ? Permission.GRANTED : Permission.COMMAND_DENIED;
     }
 
     /**
-     * Lets the command wait until a later one makes it possible. Nothing is replied now. The command runs again, with the
-     * same arguments, each time that a write {@linkplain #signal signals} one of these topics, and a last time when its
-     * patience ends. The command that has waited longest comes first.
+     * Blocks the command until a later write makes it possible; the command does not reply yet. The command runs again,
+     * with the same arguments, each time that a write {@linkplain #signal signals} one of the given topics, and a last
+     * time when its timeout expires. The command that has been blocked the longest runs first.
      *
-     * <p>Change no data before you wait; what the command has signalled or published is dropped. When it runs again, the topics
-     * and the patience of its first call still hold. A command that waits is dropped when its client leaves. When another
-     * node leads it has done nothing, and begins anew there.
+     * <p>Change no data before you block; the command's signals and published messages are dropped. When the command
+     * runs again, the topics and the timeout of its first call still apply. A blocked command is dropped when its
+     * client disconnects. After a leader change, a blocked command has had no effect and starts over under the new
+     * leader.
      *
-     * @param patience in replicated time; {@link Duration#ZERO} forever
-     * @param topics such as the names of the keys that it needs
-     * @return true if it waits: do not reply. False if it may not wait, or not any longer: reply now. That is so for
-     *     commands that were not declared as {@linkplain Applier#writeOrWait able to wait}, in client sessions, and while a
-     *     member of the cluster runs the first release of Huck
+     * @param patience the timeout, in replicated time; {@link Duration#ZERO} waits forever
+     * @param topics the topics to wait for, such as the names of the keys that the command needs
+     * @return true if the command is blocked: do not reply. False if the command may not block, or its timeout has
+     *     expired: reply now. A command may not block if it was not declared as
+     *     {@linkplain Applier#writeOrWait a blocking command}, in a client session, or while a member of the cluster
+     *     runs the first release of Huck
      */
     default boolean await(Duration patience, byte[]... topics) {
         return false;
     }
 
     /**
-     * Whether this command has {@linkplain #await waited}, and runs again.
+     * Whether this command is running again after it was {@linkplain #await blocked}.
      *
-     * @return false when it runs for the first time
+     * @return false when the command runs for the first time
      */
     default boolean hasWaited() {
         return false;
     }
 
     /**
-     * Keeps a note with a command that is about to {@linkplain #await wait} for the first time: what it has seen of the data, and
-     * needs to know when it runs again. The note is in snapshots too, and counts towards the limit on what may wait. When
-     * another node leads, a command with a note is refused; others are sent again.
+     * Stores a note with a command that is about to {@linkplain #await block} for the first time, so that the command
+     * can remember what it saw in the data when it runs again. The note is included in snapshots, and counts towards
+     * the memory limit for blocked commands. After a leader change, a blocked command with a note is refused; blocked
+     * commands without a note are sent again.
      *
-     * @param note not used after this returns
+     * @param note the note; the array is not retained after this method returns
      */
     default void keep(byte[] note) {}
 
     /**
-     * What this command has {@linkplain #keep kept} when it began to wait.
+     * Returns the note that this command {@linkplain #keep stored} when it blocked.
      *
-     * @return empty if it has kept nothing, or has not waited
+     * @return the note; empty if the command stored none, or has not blocked
      */
     default byte[] kept() {
         return new byte[0];
     }
 
     /**
-     * Says how to put back what this command has taken. The cluster hears only after a moment that a client has left, so a command
-     * may be served in between. If the client's node finds that it can't pass the reply on, it sends these writes, one after the
-     * other and each at most once. Other commands may run before and between them.
+     * Registers writes that push back the elements that this command has removed, in case its reply can't be delivered.
+     * The cluster learns of a disconnect only after a short delay, so a blocked command may be served after its client
+     * has gone. If the client's node can't deliver the reply, that node sends these writes, one after the other and
+     * each at most once. Other commands may run before and between them.
      *
-     * <p>Has no effect where the command could not {@linkplain #await wait}. The reply to a {@linkplain Applier#prepare
-     * prepared} command, or to one of an in-process {@link Client}, counts as delivered once the engine or that client has it.
+     * <p>Has no effect in contexts where the command could not {@linkplain #await block}. The reply to a
+     * {@linkplain Applier#prepare prepared} command, or to a command of an in-process {@link Client}, counts as
+     * delivered once the engine or that client has received it.
      *
-     * @param writes gives commands of the machine, which run with all rights: several if one would be too long for a node to take.
-     *     Called only on that node, before the next command runs, and must change nothing
+     * @param writes supplies write commands of the state machine, which run with all permissions; use several if one
+     *     command would exceed the size limit. Called only on the client's node, before the next command runs, and must
+     *     not change any data
      */
     default void ifUndelivered(Supplier<List<Command>> writes) {}
 
     /**
-     * Asks for a receipt: the client's node sends this write once it has passed the reply on. A node that dies puts nothing
-     * {@linkplain #ifUndelivered back}. So a machine that must not lose what it gives out keeps it, and offers it again if no
-     * receipt comes in time. The client may have received it anyway.
+     * Requests a delivery acknowledgement: the client's node sends the given write once it has delivered the reply. A
+     * node that crashes does not {@linkplain #ifUndelivered push elements back}. So a state machine that must not lose
+     * an element keeps the element, and offers it again if no acknowledgement arrives in time. The client may have
+     * received the element nevertheless.
      *
-     * <p>A reply counts as passed on once the transport {@linkplain dev.huck.raft.api.spi.ClientConnection#whenSent has sent it}, or
-     * an in-process {@link Client} has it.
+     * <p>A reply counts as delivered once the transport
+     * {@linkplain dev.huck.raft.api.spi.ClientConnection#whenSent has sent it}, or an in-process {@link Client} has
+     * received it.
      *
-     * @param write a command of the machine, which runs with all rights. It is repeated for a minute if it fails, so it may run twice
-     * @return the same on every node: false if no receipt will come, which is so where the command could not {@linkplain #await wait}
+     * @param write a write command of the state machine, which runs with all permissions. It is retried for a minute if
+     *     it fails, so it may run twice
+     * @return the same on every node: false if no acknowledgement will be sent, which is the case in contexts where the
+     *     command could not {@linkplain #await block}
      */
     default boolean ifDelivered(Command write) {
         return false;
     }
 
     /**
-     * Runs the commands that {@linkplain #await wait} for a topic again, directly after this one: the one that has waited
-     * longest first, until one has to go on waiting.
+     * Reruns the commands that are {@linkplain #await blocked} on a topic, directly after this command. They run in the
+     * order in which they blocked, until one of them blocks again.
      *
      * @param topic the topic
      */
     default void signal(byte[] topic) {}
 
     /**
-     * Like {@link #signal}, but runs all of them, as those that have to go on waiting hold up nobody.
+     * Like {@link #signal}, but reruns all commands blocked on the topic, even after one of them has blocked again.
      *
      * @param topic the topic
      */
     default void signalAll(byte[] topic) {}
 
     /**
-     * Sends a message to the clients that subscribe to a channel, on every node and in the order of the log. A client that
-     * is not connected misses it.
+     * Sends a message to the clients that subscribe to a channel, on every node and in log order. A client that is not
+     * connected misses the message.
      *
      * @param channel the channel
      * @param message the message
@@ -151,13 +162,13 @@ public interface WriteContext extends ReadContext {
     default void publish(byte[] channel, byte[] message) {}
 
     /**
-     * Like {@link #publish(byte[], byte[])}, and replies how many clients get the message on the node that writes the reply, as
-     * {@code PUBLISH} does. That number does not count as the command's result, which is the same on every node. It is 0 where the
-     * reply is kept, in client sessions.
+     * Like {@link #publish(byte[], byte[])}, and replies with the number of receiving clients on the node that writes
+     * the reply, as {@code PUBLISH} does. That number differs between nodes, so it does not count as part of the
+     * command's deterministic result. In a client session, whose replies are stored, the number is 0.
      *
      * @param channel the channel
      * @param message the message
-     * @param reply takes the number
+     * @param reply receives the number of clients
      */
     default void publish(byte[] channel, byte[] message, Reply reply) {
         publish(channel, message);
@@ -165,11 +176,11 @@ public interface WriteContext extends ReadContext {
     }
 
     /**
-     * Like {@link #publish(byte[], byte[], Reply)}, for the subscribers of a shard channel, as {@code SPUBLISH}.
+     * Like {@link #publish(byte[], byte[], Reply)}, for the subscribers of a shard channel, as {@code SPUBLISH} does.
      *
      * @param channel the shard channel
      * @param message the message
-     * @param reply takes the number
+     * @param reply receives the number of clients
      */
     default void publishToShard(byte[] channel, byte[] message, Reply reply) {
         reply.integer(0);

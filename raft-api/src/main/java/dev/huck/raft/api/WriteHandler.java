@@ -12,8 +12,8 @@ public interface WriteHandler {
      *
      * @param context the command's log position, time and random numbers
      * @param command the command and its arguments
-     * @param reply takes exactly one reply, which is discarded on most nodes; never throws
-     * @throws IOException if something outside the replicated data failed; the node no longer trusts the data and
+     * @param reply receives exactly one reply, which is discarded on most nodes; its methods never throw
+     * @throws IOException if something outside the replicated data failed; the node then distrusts its state and
      *     rebuilds it
      */
     void run(WriteContext context, Command command, Reply reply) throws IOException;

@@ -42,7 +42,7 @@
  * <tr><td>inspect or repair a stopped node's data</td><td>{@link NodeDirectory}</td></tr>
  * </table>
  *
- * <p>At run time an engine, a log store and a transport must be on the class path or module path: {@code raft-core},
- * {@code log-lmdb} and {@code transport-redcon}.
+ * <p>At run time an engine, a log store and a transport must be on the class path or module path, for example
+ * {@code raft-core}, {@code log-segment} and {@code transport-redcon}.
  */
 package dev.huck.raft.api;

@@ -39,7 +39,7 @@ class CommandRegistryTest {
                     "count")
             .build();
 
-    /** What a reply is made of: an array's size, then its lines. */
+    /** Renders a reply as text: the array's size, then its lines. */
     private static String text(Consumer<Reply> respond) {
         List<String> parts = new ArrayList<>();
         respond.accept((Reply) Proxy.newProxyInstance(

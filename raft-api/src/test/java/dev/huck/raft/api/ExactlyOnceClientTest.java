@@ -20,7 +20,9 @@ class ExactlyOnceClientTest {
     private final List<Optional<String>> connected = new ArrayList<>();
     private int interruptAt;
 
-    /** A cluster by script: each command gets the next answer; null for none. */
+    /**
+     * A scripted connection: each command gets the next prepared answer, and a nil answer simulates a lost connection.
+     */
     private final class Scripted implements Client {
         @Override
         public CompletionStage<Result> send(Command command) {
@@ -132,7 +134,7 @@ class ExactlyOnceClientTest {
         interruptAt = 3;
         ExactlyOnceClient client = client(Duration.ofMinutes(10));
         assertTrue(((Result.Error) client.send("incr", "k")).message().startsWith("UNKNOWN "));
-        assertTrue(Thread.interrupted(), "which is how its patience ended here");
+        assertTrue(Thread.interrupted(), "the interrupt that ended the retries must be preserved");
         sent.clear();
         script(error("CLUSTERDOWN"), new Result.Int(1), new Result.Int(9), new Result.Int(2));
         assertEquals(2, client.send("incr", "k").asLong());

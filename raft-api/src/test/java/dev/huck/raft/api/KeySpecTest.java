@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Keys are found where {@code COMMAND GETKEYS} of Redis finds them. */
+/** Checks that key specifications find the same keys as Redis's {@code COMMAND GETKEYS}. */
 class KeySpecTest {
     private static final List<CommandSpec> SPECS = List.of(
             spec("set").keys(1, 1, 1),

@@ -28,11 +28,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the handler of a connection, once it is known what it speaks.
+ * Creates the Netty handler for a connection, once the connection's protocol is known.
  *
- * @param way what this node requires of peers, as it offers them the same
- * @param refusals keeps refused connections from filling the log
- * @param peers takes a peer's address and the host from which it connects
+ * @param way the TLS and secret settings that this node both requires of peers and offers to them
+ * @param refusals limits the rate of log lines about refused connections
+ * @param peers receives a peer's advertised address and the host from which the peer connects
  */
 record Handlers(
         Gateway gateway,
@@ -46,9 +46,9 @@ record Handlers(
         BiConsumer<String, InetAddress> peers) {
 
     /**
-     * For a client that speaks RESP.
+     * Creates the handler for a client that speaks RESP.
      *
-     * @param isGuest whether there is no seat for it
+     * @param isGuest whether the client is beyond the connection limit
      */
     ChannelInboundHandler client(SocketChannel channel, boolean isGuest) {
         ClientSocket socket = new ClientSocket(channel, options, clients.output());
@@ -66,7 +66,7 @@ record Handlers(
                 takeover -> service(socket, takeover.opener(), takeover.client()));
     }
 
-    /** For a client of another protocol than RESP. */
+    /** Creates the handler for a client that speaks a protocol other than RESP. */
     ChannelInboundHandler service(SocketChannel channel, Function<ByteConnection, ByteHandler> opener) {
         ClientSocket socket = new ClientSocket(channel, options, clients.output());
         return service(socket, opener, () -> gateway.client(socket.remote()));

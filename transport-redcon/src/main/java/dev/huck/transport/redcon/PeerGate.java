@@ -16,14 +16,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Decides whether a connection that greets as a peer may be one. Refuses in words that the other side can log. */
+/**
+ * Decides whether to admit a connection that has sent a peer's greeting. A refusal is sent as a line of text that the
+ * other side can log.
+ */
 record PeerGate(Handlers handlers, Seat seat, SocketChannel channel) {
     private static final Logger log = LoggerFactory.getLogger(PeerGate.class);
 
     /**
-     * Returns the handler of what follows the greeting.
+     * Returns the handler for the bytes that follow the greeting.
      *
-     * @param version the greeting's
+     * @param version the link version in the greeting
      * @return null if the peer was refused
      */
     @Nullable
@@ -45,7 +48,10 @@ record PeerGate(Handlers handlers, Seat seat, SocketChannel channel) {
         return null;
     }
 
-    /** Only now the connection counts as a peer's: who proves nothing can't take the peers' seats. */
+    /**
+     * Counts the connection as a peer's. This happens only after authentication, so that unauthenticated connections
+     * can't occupy the peers' slots.
+     */
     private @Nullable ChannelInboundHandler seated() {
         if (seat.becomePeers()) {
             return handlers.peer(channel);
@@ -54,7 +60,10 @@ record PeerGate(Handlers handlers, Seat seat, SocketChannel channel) {
         return null;
     }
 
-    /** Says why, here and there, and closes. The caller discards what still arrives. */
+    /**
+     * Logs the reason for a refusal, sends it to the other side, and closes the connection. The caller discards any
+     * further input.
+     */
     void refuse(String why) {
         String remote = ClientSocket.text(channel.remoteAddress());
         if (handlers.refusals().may(remote.replaceFirst(":\\d+$", " ") + why)) {

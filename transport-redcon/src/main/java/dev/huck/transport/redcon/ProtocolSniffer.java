@@ -25,19 +25,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines from the first bytes of a connection whether it is a peer or a client, and what the client speaks, and installs
- * the matching handler. With TLS, these are the first decrypted bytes. Every connection has its own sniffer, so a silent one
- * delays no other. Also holds the connection's seat.
+ * Determines from the first bytes of a connection whether it comes from a peer or a client, and which protocol a client
+ * speaks, and installs the matching handler. With TLS, the sniffer sees the first decrypted bytes. Every connection has
+ * its own sniffer, so a silent connection delays no other. The sniffer also acquires and releases the connection's
+ * slot.
  */
 final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(ProtocolSniffer.class);
 
     /**
-     * Peers send their greeting immediately. A connection that has sent nothing for this long is treated as a client's.
+     * How long a connection in a reserved slot may stay unidentified. Peers send their greeting immediately, so a
+     * silent connection is refused after this time.
      */
     private static final long SPARE_SECONDS = 1;
 
-    /** How long a client is served for which there is no seat. Enough for a health check or a few commands. */
+    /** How long a client beyond the connection limit is served. Enough for a health check or a few commands. */
     private static final long GUEST_SECONDS = 5;
 
     private static final byte[] FULL = ("-" + Clients.FULL + "\r\n").getBytes(StandardCharsets.US_ASCII);
@@ -48,21 +50,21 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
     private final SocketChannel channel;
     private final Seat seat;
 
-    /** What has arrived while it was not enough; null for nothing, and once the kind of connection is known. */
+    /** The bytes received so far, while they do not suffice to identify the protocol; otherwise null. */
     private @Nullable ByteBuf heard;
 
-    /** Fired when the other side has had enough time to complete {@link #heard}. */
+    /** The event that is fired when the time to complete {@link #heard} has expired. */
     private @Nullable Object waited;
 
-    /** What decrypts the connection, as long as it has not begun. */
+    /** The TLS configuration, until the TLS handler has been installed; null afterwards, and without TLS. */
     private @Nullable Tls tls;
 
     private boolean known;
 
     /**
-     * Creates the first handler of a connection.
+     * Creates the first handler of an accepted connection.
      *
-     * @param protocols those that clients may speak beside RESP
+     * @param protocols the protocols that clients may speak besides RESP
      */
     ProtocolSniffer(SocketChannel channel, Handlers handlers, List<Protocol> protocols) {
         this.channel = channel;
@@ -87,7 +89,7 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
         if (known) {
-            in.release(); // refused, and being closed
+            in.release(); // the connection was refused and is being closed
             return;
         }
         if (heard != null) {
@@ -122,7 +124,7 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
             if (limit > 0) {
                 Object event = new Object();
                 waited = event;
-                // As an event, so that exceptions are handled like others.
+                // The timeout is fired as a pipeline event, so that its exceptions reach exceptionCaught.
                 context.executor()
                         .schedule(() -> context.pipeline().fireUserEventTriggered(event), limit, TimeUnit.NANOSECONDS);
             }
@@ -135,16 +137,16 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Another connection has got the seat. */
+    /** Called when this connection's slot has been given to a newer connection. */
     private void sentAway() {
         if (known) {
-            channel.close(); // a guest, or greeted as a peer but has not proven to be one
+            channel.close(); // an over-limit client, or a peer that has not authenticated yet
         } else {
             refuse();
         }
     }
 
-    /** Puts TLS before this handler, which then gets the decrypted bytes. */
+    /** Installs the TLS handler before this handler, which then receives the decrypted bytes. */
     private void decrypt(ChannelHandlerContext context, ByteBuf in, Tls with) {
         if (!Hello.begins(in)) {
             turnAway(in, "this port speaks only TLS (redis-cli: --tls, nodes: --tls-cert)");
@@ -169,9 +171,9 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Serves a client.
+     * Installs the handler for a client, unless the client must be refused.
      *
-     * @param protocol what it speaks; null for RESP
+     * @param protocol the client's protocol; null for RESP
      */
     private void client(ChannelHandlerContext context, ByteBuf in, @Nullable Protocol protocol) {
         if (protocol == null && Hello.begins(in)) {
@@ -233,13 +235,13 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
         known = true;
         SslHandler handshake = channel.pipeline().get(SslHandler.class);
         if (handshake != null && !handshake.handshakeFuture().isSuccess()) {
-            channel.close(); // The reason could be sent only after the handshake, and the seat is needed now.
+            channel.close(); // An error could be sent only after the TLS handshake, and the slot is needed now.
             return;
         }
         channel.writeAndFlush(Unpooled.wrappedBuffer(FULL)).addListener(ChannelFutureListener.CLOSE);
     }
 
-    /** Refuses who speaks TLS on a port without it, or the other way round. */
+    /** Refuses a TLS connection on a plaintext port, or a plaintext connection on a TLS port. */
     private void turnAway(ByteBuf in, String why) {
         known = true;
         heard = null;
@@ -253,7 +255,7 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
         boolean over = event == waited && !known;
         ByteBuf in = known || tls != null ? null : heard;
         if (in != null && !PeerProtocol.mayBeGreeting(in) && (ended || over)) {
-            client(context, in, null); // no protocol has recognised it by what there is
+            client(context, in, null); // no protocol has recognised the bytes so far, so assume RESP
             context.fireChannelReadComplete();
             context.fireUserEventTriggered(event);
         } else if (ended) {

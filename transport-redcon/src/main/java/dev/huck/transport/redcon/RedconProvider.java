@@ -7,10 +7,10 @@ import dev.huck.raft.api.spi.TransportProvider;
 import dev.huck.transport.redcon.service.Protocols;
 import java.io.IOException;
 
-/** Opens the transport "redcon". */
+/** Provides the transport "redcon": RESP and peer links on one port, over Netty. */
 public final class RedconProvider implements TransportProvider {
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by {@link java.util.ServiceLoader}. */
     public RedconProvider() {}
 
     @Override

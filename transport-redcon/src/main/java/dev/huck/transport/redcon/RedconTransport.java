@@ -58,23 +58,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/** The transport: a port that accepts clients and peers, and links to other nodes. */
+/** The Netty transport: one port that accepts clients and peers, and outgoing links to other nodes. */
 final class RedconTransport implements Transport {
     private static final int BACKLOG = 1024;
     private static final long CLOSE_MILLIS = 1000;
 
-    /** Fits a batch of replies, so that reading is not paused and resumed for each of them. */
+    /** The write buffer holds a whole batch of replies, so that reading is not paused and resumed for each reply. */
     private static final WriteBufferWaterMark REPLIES_AHEAD = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
     /**
-     * The operating system takes no more bytes of a connection than this, besides those that are on their way. By itself it
-     * would take megabytes for each client that reads nothing.
+     * The maximum number of unsent bytes that the kernel buffers per connection, in addition to the bytes in flight. By
+     * default it would buffer megabytes for each client that does not read.
      */
     private static final long UNSENT_IN_SYSTEM = 128 << 10;
 
     /**
-     * Maximum size of a read, and so of a batch. Large enough for thousands of commands to share a quorum round, and
-     * small enough that the replies to a batch of reads don't exceed the limit of a client that reads them.
+     * Limits the size of a socket read, and so of a batch. Large enough for thousands of commands to share a quorum
+     * round, and small enough that the replies to a batch of read commands don't exceed a client's output limit.
      */
     private static final RecvByteBufAllocator ONE_READ =
             new AdaptiveRecvByteBufAllocator(64, 2048, 64 << 10).maxMessagesPerRead(1);
@@ -88,7 +88,7 @@ final class RedconTransport implements Transport {
     private final LongWork longWork = new LongWork();
     private final ConcurrentHashMap<String, PeerLink> links = new ConcurrentHashMap<>();
 
-    /** Heartbeats have a link of their own, so that they are not delayed by long commands. */
+    /** Separate links for control frames such as heartbeats, so that long commands do not delay them. */
     private final ConcurrentHashMap<String, PeerLink> urgent = new ConcurrentHashMap<>();
 
     /** All accepted connections: clients, peers, and those whose kind is not known yet. */
@@ -103,12 +103,15 @@ final class RedconTransport implements Transport {
     final @Nullable Tls tls;
     private final @Nullable PeerSecret secret;
 
-    /** The names by which addresses of peers were found. Certificates are for names more often than for addresses. */
+    /**
+     * The host name from which each peer address was resolved, because certificates are usually issued for names rather
+     * than addresses.
+     */
     private final ConcurrentHashMap<String, String> named = new ConcurrentHashMap<>();
 
     /**
-     * The local address for connections to other nodes on this machine, so that they see which loopback address this
-     * node uses; null to leave it to the system.
+     * The local address for connections to other nodes on this host, so that they see which loopback address this node
+     * uses; null to let the operating system choose.
      */
     private final @Nullable InetAddress from;
 
@@ -132,9 +135,9 @@ final class RedconTransport implements Transport {
     }
 
     /**
-     * Binds the port.
+     * Creates the transport and binds its port.
      *
-     * @param protocols those that clients may speak beside RESP
+     * @param protocols the protocols that clients may speak besides RESP
      */
     static Transport open(Options options, List<Protocol> protocols) throws IOException {
         HostPort wanted;
@@ -237,7 +240,7 @@ final class RedconTransport implements Transport {
         }
     }
 
-    /** Only one of the two links to a peer tells whether it can be reached. */
+    /** Creates a link to a peer. Only one of the two links to a peer reports whether the peer is reachable. */
     private PeerLink link(String peer, boolean tells) {
         EventLoop loop = threads.group().next();
         String host = HostPort.parse(peer).map(HostPort::host).orElse("");
@@ -254,7 +257,7 @@ final class RedconTransport implements Transport {
     }
 
     /**
-     * What this node asks of peers, and offers them.
+     * Returns the TLS and secret settings for the handshake with a peer.
      *
      * @param certified the host for which the peer's certificate must be valid
      */
@@ -281,7 +284,7 @@ final class RedconTransport implements Transport {
         try {
             wanted = Resolver.parse(peer);
         } catch (IllegalArgumentException e) {
-            return CompletableFuture.completedFuture(List.of(peer)); // its link logs what is wrong
+            return CompletableFuture.completedFuture(List.of(peer)); // the link to that peer logs the invalid address
         }
         CompletableFuture<List<String>> places = new CompletableFuture<>();
         resolver.resolve(
@@ -329,7 +332,7 @@ final class RedconTransport implements Transport {
                 "maxclients", 1, Integer.MAX_VALUE, clients::seats, wanted -> clients.seats((int) wanted)));
     }
 
-    /** Peers are still accepted, as they take part in electing the next leader. */
+    /** Stops serving clients. Peers are still accepted, because they take part in electing the next leader. */
     @Override
     public void stopClients() {
         clients.stop();
@@ -350,7 +353,7 @@ final class RedconTransport implements Transport {
         shutDown();
     }
 
-    /** Clients first get what was written for them. */
+    /** Closes a connection; a client first receives the replies already written for it. */
     private static void end(Channel channel) {
         ClientSocket client = ClientSocket.of(channel);
         if (client == null) {

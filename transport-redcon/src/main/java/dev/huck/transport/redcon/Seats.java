@@ -5,9 +5,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Gives every accepted connection a place. When the clients' are taken, a few spare ones are left in which peers are
- * recognised. They go to the newest connections: a peer says at once what it is, so the one that has waited longest is not a
- * peer. A connection that turns out to be a client there becomes a guest, so that no number of clients takes the peers' seats.
+ * Enforces the connection limit by giving every accepted connection a slot. A few slots are reserved, so that peers can
+ * connect when clients have used up the limit. The reserved slots go to the newest connections: a peer sends its
+ * greeting at once, so the connection that has been unidentified the longest is not a peer. A client that connects into
+ * a reserved slot is moved to an overflow slot, so that clients never occupy the peers' slots.
  */
 final class Seats {
     private enum Kind {
@@ -19,17 +20,20 @@ final class Seats {
 
     private final Clients clients;
 
-    /** Spare seats of connections that are not known to be peers, the oldest first. Guards all seats' kinds. */
+    /**
+     * The reserved slots whose connections are not yet known to be peers, the oldest first. Also the lock that guards
+     * the type of every slot.
+     */
     private final Deque<Seat> unknown = new ArrayDeque<>();
 
-    /** The guests, the oldest first. Guarded by {@link #unknown}. */
+    /** The slots of clients beyond the connection limit, the oldest first. Guarded by {@link #unknown}. */
     private final Deque<Seat> guests = new ArrayDeque<>();
 
     Seats(Clients clients) {
         this.clients = clients;
     }
 
-    /** Finds a spare seat, if necessary by sending someone away. */
+    /** Acquires a reserved slot, if necessary by evicting the oldest unidentified connection. */
     private boolean spare() {
         if (clients.sitSpare()) {
             return true;
@@ -42,21 +46,21 @@ final class Seats {
         return true;
     }
 
-    /** The place of one connection, from when it is accepted until it is closed. Thread-safe. */
+    /** The slot of one connection, from when the connection is accepted until it is closed. Thread-safe. */
     final class Seat {
         private final Runnable sentAway;
         private Kind kind = Kind.NONE;
 
         /**
-         * Creates the seat of a connection that has none yet.
+         * Creates a slot that is not acquired yet.
          *
-         * @param sentAway runs on any thread when another connection gets this seat; must not block
+         * @param sentAway runs on any thread when another connection takes over this slot; must not block
          */
         Seat(Runnable sentAway) {
             this.sentAway = sentAway;
         }
 
-        /** Takes a client's, or else a spare one; returns false if all of these are peers'. */
+        /** Acquires a client slot, or else a reserved slot; returns false if peers hold all reserved slots. */
         boolean take() {
             synchronized (unknown) {
                 if (clients.sit()) {
@@ -69,7 +73,7 @@ final class Seats {
             }
         }
 
-        /** Another connection gets this seat. */
+        /** Gives up this slot to another connection. */
         private void makeRoom() {
             kind = Kind.NONE;
             sentAway.run();
@@ -82,8 +86,8 @@ final class Seats {
         }
 
         /**
-         * The connection is a client's for which there is no seat: it leaves the spare one to peers. If there are too many
-         * guests, the oldest has to go. Returns false if this one was sent away already.
+         * Moves a client beyond the connection limit from its reserved slot to an overflow slot. If all overflow slots
+         * are taken, the oldest overflow client is evicted. Returns false if this connection was already evicted.
          */
         boolean becomeGuest() {
             synchronized (unknown) {
@@ -100,7 +104,10 @@ final class Seats {
             }
         }
 
-        /** The connection is a peer's: it leaves its seat to clients. Returns false if there is no spare one. */
+        /**
+         * Moves a peer's connection to a reserved slot, which frees its client slot. Returns false if no reserved slot
+         * is available.
+         */
         boolean becomePeers() {
             synchronized (unknown) {
                 unknown.remove(this);

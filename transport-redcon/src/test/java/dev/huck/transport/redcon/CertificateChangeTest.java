@@ -48,19 +48,19 @@ class CertificateChangeTest {
         }
     }
 
-    /** Of two files one changes first. */
+    /** During a rotation, the certificate and the key briefly do not match. */
     @Test
     void aPairThatDoesNotFitKeepsTheOldOneAndIsLoggedOnce() throws Exception {
         try (Logged logged = new Logged();
                 Served served = new Served(certificates.node("a"), true)) {
             byte[] oldKey = Files.readAllBytes(directory.resolve("a.key"));
             byte[] newKey;
-            synchronized (((RedconTransport) served.transport).tls) { // Keeps out the node's own look, once a second.
+            synchronized (((RedconTransport) served.transport).tls) { // The lock keeps out the node's own check, which runs once a second.
                 certificates.files("a", Certificates.here("new"));
                 newKey = Files.readAllBytes(directory.resolve("a.key"));
                 Files.write(directory.resolve("a.key"), oldKey);
                 look(served);
-                assertEquals(0, logged.at(Level.WARN).size(), "the other file may just be written");
+                assertEquals(0, logged.at(Level.WARN).size(), "no warning yet: the other file may still be being written");
             }
             assertEquals("CN=a", shown(served));
             look(served);
@@ -167,7 +167,7 @@ class CertificateChangeTest {
         ((RedconTransport) served.transport).tls.look();
     }
 
-    /** The subject of the certificate that a new client sees. */
+    /** Returns the subject of the certificate that a new client sees. */
     private String shown(Served served) throws Exception {
         try (SSLSocket client = certificates.connect(served.transport.address(), null)) {
             client.startHandshake();

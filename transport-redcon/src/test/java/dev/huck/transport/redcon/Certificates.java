@@ -16,7 +16,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/** An authority, and certificates of it in files as nodes read them. */
+/** A certificate authority for tests, which writes node certificates to PEM files. */
 public final class Certificates {
     private final Path directory;
     final X509Bundle authority;
@@ -35,7 +35,7 @@ public final class Certificates {
         return directory.resolve("ca.crt");
     }
 
-    /** A certificate for this machine. */
+    /** Returns a builder for a certificate that is valid for localhost. */
     static CertificateBuilder here(String name) {
         return new CertificateBuilder()
                 .ecp256()
@@ -49,7 +49,7 @@ public final class Certificates {
         return here(name).notBefore(now.minus(Duration.ofDays(9))).notAfter(now.minus(Duration.ofDays(1)));
     }
 
-    /** Writes a certificate and its key, replacing those of the same name. */
+    /** Writes a certificate and its key, replacing the files of the same name. */
     Options.Builder files(String name, CertificateBuilder certificate) throws Exception {
         return files(name, certificate.buildIssuedBy(authority));
     }
@@ -63,12 +63,12 @@ public final class Certificates {
                 .tlsCa(ca());
     }
 
-    /** Options of a node with a good certificate. */
+    /** Returns the options of a node with a valid certificate. */
     public Options.Builder node(String name) throws Exception {
         return files(name, here(name));
     }
 
-    /** A connection that trusts this authority. */
+    /** Opens a TLS connection that trusts this authority. */
     SSLSocket connect(String address, @Nullable X509Bundle own) throws Exception {
         int port = Integer.parseInt(address.replaceFirst(".*:", ""));
         SSLSocket socket = (SSLSocket) context(own).getSocketFactory().createSocket("127.0.0.1", port);

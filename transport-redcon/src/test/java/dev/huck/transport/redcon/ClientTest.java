@@ -66,16 +66,16 @@ class ClientTest {
                 wire.ask("PING\r\nCLIENT SETNAME n\r\nECHO x\r\nCLIENT GETNAME\r\nPING\r\n", replies.length()));
     }
 
-    /** Its memory is found elsewhere, and nothing is read meanwhile. */
+    /** The command's buffer is allocated on another thread, and nothing is read meanwhile. */
     @Test
     void aLongCommandArrivesWholeAndInItsPlace() throws IOException {
         String value = "0123456789abcdefg".repeat(2 * LongWork.LONG / 17);
         String bulk = "$" + value.length() + "\r\n" + value + "\r\n";
         String commands = "PING a\r\n*2\r\n$4\r\nECHO\r\n" + bulk + "PING b\r\n";
         String replies = "$1\r\na\r\n" + bulk + "$1\r\nb\r\n";
-        // Not assertEquals, whose message would have all of it.
+        // Not assertEquals, whose failure message would contain the whole value.
         assertTrue(replies.equals(served.connect().ask(commands, replies.length())));
-        // One who sends no more is read to the end, whatever is being done for him.
+        // A half-closed client is read to the end, even while a buffer is being allocated for it.
         assertEquals(
                 "-ERR wrong number of arguments for 'echo' command\r\n+PONG\r\n",
                 served.exchange("*3\r\n$4\r\nECHO\r\n$1\r\na\r\n" + bulk + "PING\r\n"));
@@ -134,7 +134,7 @@ class ClientTest {
         assertEquals(List.of("ping"), served.engine.executed);
     }
 
-    /** Often, as the end of the replies and the end of the connection come from two threads. */
+    /** Repeated, because the last replies and the end of the connection race on two threads. */
     @RepeatedTest(200)
     void whoSendsNoMoreStillGetsHisReplies() throws IOException {
         assertEquals("+PONG\r\n".repeat(1000), served.exchange("PING\r\n".repeat(1000)));
@@ -198,7 +198,7 @@ class ClientTest {
     @Test
     void aClientThatReadsNothingCanBeKilled() throws IOException {
         Wire victim = served.connect();
-        victim.ask("PING\r\n", 7); // so that it is the first
+        victim.ask("PING\r\n", 7); // so that this client gets id 1
         victim.send("ZEROS 20000000\r\n");
         await().until(() -> served.exchange("CLIENT LIST ID 1\r\n").matches("(?s).* omem=[1-9].*"));
         assertEquals(":1\r\n", served.exchange("CLIENT KILL ID 1\r\n"));
@@ -243,7 +243,7 @@ class ClientTest {
         Wire wire = served.connect();
         wire.ask("PING\r\n", 7);
         served.engine.sessions.get(0).connection.setReading(false);
-        // The order reaches the event loop before the answer of a later connection does.
+        // A round trip on a later connection ensures that the event loop has processed the pause.
         Wire other = served.connect();
         other.ask("PING\r\n", 7);
         wire.send("ECHO late\r\n");
@@ -307,6 +307,6 @@ class ClientTest {
         client.send("PING\r\nSET a b\r\nPING\r\n");
         assertEquals("+PONG\r\n", client.read(7));
         assertTrue(client.read(5).startsWith("-ERR "), "this engine knows no SET");
-        assertTrue(System.nanoTime() - begun >= 500_000_000, "the shorter one does not count");
+        assertTrue(System.nanoTime() - begun >= 500_000_000, "a shorter pause must not end the longer pause");
     }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Where Netty's own channels behave otherwise than Java's. */
+/** Tests the cases in which Netty's epoll channels behave differently from Java's channels. */
 class EpollTest {
 
     @BeforeEach
@@ -34,10 +34,10 @@ class EpollTest {
             try (Socket client = new Socket(address.host(), address.port())) {
                 client.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
                 client.shutdownOutput();
-                // The command, and the end.
+                // The engine gets two items: the command and the end of the connection.
                 await().until(() ->
                         served.engine.batches.stream().mapToInt(size -> size).sum() == 2);
-                client.setSoLinger(true, 0); // so that it is reset
+                client.setSoLinger(true, 0); // so that closing resets the connection
             }
             await().until(() -> served.engine.sessions.get(0).closed);
             goOn.countDown();
@@ -46,7 +46,7 @@ class EpollTest {
 
     @Test
     void aClientThatHasHalfClosedIsNotServedFasterThanTheEngineWants() throws Exception {
-        int many = 9_000; // They fit into the socket's buffer.
+        int many = 9_000; // These commands fit into the socket's buffer.
         try (Served served = new Served()) {
             served.engine.full = true;
             HostPort address = Resolver.parse(served.transport.address());
@@ -56,7 +56,7 @@ class EpollTest {
                 await().until(() -> served.engine.executed.size() == 1);
                 out.write("PING\r\n".repeat(many).getBytes(StandardCharsets.US_ASCII));
                 client.shutdownOutput();
-                for (int i = 0; i < 4; i++) { // On each of the threads, behind what the client has sent.
+                for (int i = 0; i < 4; i++) { // Round trips through each I/O thread ensure that the client's input has been seen.
                     assertEquals("x\r\n", served.connect().ask("ECHO x\r\n", 7).substring(4));
                 }
                 assertEquals(1, Collections.frequency(served.engine.executed, "ping"));

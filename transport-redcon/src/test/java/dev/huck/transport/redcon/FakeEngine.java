@@ -23,19 +23,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An engine that knows PING, ECHO and a few replies. Like the real one it works on batches on a thread of its own and
- * flushes once per batch; with {@code threaded} false it answers on the I/O thread. The names of its own commands, ZEROS
- * and TYPES, cannot be made of the bytes that {@link RedisDifferentialTest} makes noise of.
+ * A fake engine that implements PING, ECHO and a few test commands. Like the real engine it processes batches on its
+ * own thread and flushes once per batch; with {@code threaded} false it answers on the I/O thread. The names of its
+ * test commands, ZEROS and TYPES, can't occur in the random input of {@link RedisDifferentialTest}.
  */
 public final class FakeEngine implements Gateway, AutoCloseable {
     public final BlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
     public final BlockingQueue<String> unreachable = new LinkedBlockingQueue<>();
     final List<String> executed = new CopyOnWriteArrayList<>();
     final List<Integer> batches = new CopyOnWriteArrayList<>();
-    /** Whether each batch is enough for now. */
+    /** Whether the engine pauses reading after each batch. */
     volatile boolean full;
 
-    /** Handles a command in a test's own way, on the connection's thread; false for the usual one. */
+    /** Lets a test handle a command on the connection's thread; returns false for the default handling. */
     volatile BiPredicate<FakeSession, Command> special = (session, command) -> false;
 
     final List<FakeSession> sessions = new CopyOnWriteArrayList<>();
@@ -68,10 +68,10 @@ public final class FakeEngine implements Gateway, AutoCloseable {
         return client;
     }
 
-    /** Open once a long frame is being read. */
+    /** Released when a large frame has reached the engine. */
     public final CountDownLatch longFrameCame = new CountDownLatch(1);
 
-    /** Long frames are read to their end once it is open. */
+    /** The engine blocks on a large frame until this latch is released. */
     public volatile CountDownLatch longFrames = new CountDownLatch(0);
 
     @Override
@@ -87,7 +87,7 @@ public final class FakeEngine implements Gateway, AutoCloseable {
         frames.add(frame);
     }
 
-    /** Where those who send frames say that they are; null while they say nothing. */
+    /** The address that the engine reports as the sender of frames; null to report none. */
     public volatile @Nullable String sender;
 
     volatile boolean leads = true;
@@ -97,7 +97,7 @@ public final class FakeEngine implements Gateway, AutoCloseable {
         return leads;
     }
 
-    /** Whether frames are for another node. */
+    /** Whether the engine reports that frames are addressed to another node. */
     public volatile boolean stranger;
 
     @Override
@@ -109,10 +109,13 @@ public final class FakeEngine implements Gateway, AutoCloseable {
         return !stranger;
     }
 
-    /** The names of its commands; a test may add one, which is answered as if it did not exist. */
+    /**
+     * The names of the commands that the engine claims to know. A name that a test adds is still answered as an unknown
+     * command.
+     */
     final Set<String> known = ConcurrentHashMap.newKeySet();
 
-    /** Nothing is answered until the latch is open. */
+    /** Blocks the engine's thread, so that nothing is answered until the returned latch is released. */
     CountDownLatch standStill() {
         CountDownLatch goOn = new CountDownLatch(1);
         thread.execute(() -> {
@@ -206,7 +209,7 @@ public final class FakeEngine implements Gateway, AutoCloseable {
         }
     }
 
-    /** A mistake is told at once: a reply that never came would be seen only as a time-out. */
+    /** Reports an exception as an error reply, because a missing reply would only show as a timeout. */
     private void answer(Command command, ReplySink reply) {
         try {
             execute(command, reply);

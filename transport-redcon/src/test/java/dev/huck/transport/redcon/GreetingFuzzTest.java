@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sends beginnings of connections with mistakes in them. No frame may get through to a node that asks for a proof, and whatever
- * comes is the other side's mistake, not this one's. Part of {@code bin/huck-fuzz}.
+ * Sends mutated greetings and handshakes to a node that requires authentication. No frame may reach the engine, and no
+ * input may cause an error in the node's log. Part of {@code bin/huck-fuzz}.
  */
 @Timeout(600)
 @Tag("fuzz")
@@ -61,9 +61,9 @@ class GreetingFuzzTest {
                     wire.send(Arrays.copyOf(sent, cut));
                     wire.send(Arrays.copyOfRange(sent, cut, sent.length));
                     wire.socket.shutdownOutput();
-                    wire.rest(); // ends, whatever was sent
+                    wire.rest(); // the node must close the connection, whatever was sent
                 } catch (SocketException e) {
-                    // refused while it was still sending
+                    // the node refused the connection while the test was still sending
                 }
                 assertTrue(
                         served.engine.frames.isEmpty(),
@@ -73,7 +73,7 @@ class GreetingFuzzTest {
         }
     }
 
-    /** Changes, leaves out, repeats or adds a few bytes. */
+    /** Changes, omits or duplicates a few bytes. */
     private static byte[] mistaken(byte[] right, Random random) {
         ByteArrayOutputStream wrong = new ByteArrayOutputStream();
         int one = 1 + random.nextInt(20);

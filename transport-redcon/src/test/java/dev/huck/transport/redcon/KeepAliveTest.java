@@ -26,11 +26,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The system itself tells whether it asks after a silent client, and when. */
+/** Checks the TCP keepalive timer of connections in the kernel's table {@code /proc/net/tcp}. */
 class KeepAliveTest {
     private static final List<Path> TABLES = List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
 
-    /** In the column {@code tr}: the timer that runs is the one for silent connections. */
+    /** The value in the column {@code tr} which means that the keepalive timer is running. */
     private static final String FOR_SILENCE = "02";
 
     private static final int TICKS_PER_SECOND = 100;
@@ -67,7 +67,10 @@ class KeepAliveTest {
         }
     }
 
-    /** Another timer runs until the reply is confirmed, and a table that changes while it is read may lack lines. */
+    /**
+     * Retries, because the retransmission timer runs until the reply is acknowledged, and the table may lack lines if
+     * it changes while it is read.
+     */
     private static void assertAskedAfter(int own, int others) {
         await().pollDelay(Duration.ZERO)
                 .ignoreException(NoSuchElementException.class)

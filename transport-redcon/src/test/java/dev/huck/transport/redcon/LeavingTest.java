@@ -11,11 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** How a node that stops takes leave of its clients. */
+/** Tests how a stopping node closes its client connections. */
 class LeavingTest {
     /**
-     * Its client library then connects again and sends the command anew. After a reset, which is what the system makes of unread
-     * input, many report an error.
+     * After an orderly close, a client library reconnects and resends the command. After a reset, which unread input
+     * would cause, many libraries report an error.
      */
     @Test
     void clientThatJustSendsACommandSeesAnEndAndNoReset() throws Exception {
@@ -28,7 +28,7 @@ class LeavingTest {
                 client.getOutputStream().write("PING\r\n".repeat(100).getBytes(US_ASCII));
                 CompletableFuture<Void> closed = CompletableFuture.runAsync(served.transport::close);
                 assertEquals(-1, client.getInputStream().read());
-                client.getOutputStream().write("PING\r\n".getBytes(US_ASCII)); // It had not noticed yet.
+                client.getOutputStream().write("PING\r\n".getBytes(US_ASCII)); // The client has not noticed the close yet.
                 client.shutdownOutput();
                 closed.get(10, TimeUnit.SECONDS);
                 assertEquals(1, served.engine.executed.size());
@@ -38,7 +38,7 @@ class LeavingTest {
 
     @Test
     void clientThatNeverClosesDoesNotHoldTheNodeUp() throws Exception {
-        // A node that waited for it would take a second each time; a busy machine does only now and then.
+        // A node that waited for the client would take a second every time; a busy host is that slow only occasionally.
         long least = Long.MAX_VALUE;
         for (int i = 0; i < 10 && least >= 900; i++) {
             least = Math.min(least, millisToCloseWithAClient());

@@ -107,7 +107,7 @@ class LimitsTest {
         }
     }
 
-    /** Health checks speak HTTP. */
+    /** Health checks use HTTP, so other protocols must be served beyond the limit. */
     @Test
     void clientsLockOutNoOtherProtocol() throws IOException {
         try (Served served = new Served(Served.options().maxConnections(1), true, new LineProtocol())) {
@@ -139,13 +139,13 @@ class LimitsTest {
             }
             assertEquals("", first.rest());
             assertTrue(
-                    System.nanoTime() - start < Duration.ofSeconds(4).toNanos(), "it went only when its time was over");
+                    System.nanoTime() - start < Duration.ofSeconds(4).toNanos(), "the oldest overflow client must be evicted before its timeout");
             served.connect().send(PEER + "\0\0\0\2hi");
             assertNotNull(served.engine.frames.poll(20, TimeUnit.SECONDS));
         }
     }
 
-    /** Whoever has waited longest to say what it is, makes room. */
+    /** The connection that has been unidentified the longest is evicted. */
     @Test
     void noNumberOfSilentConnectionsLocksOutPeers() throws Exception {
         try (Served served = served(Served.options().maxConnections(1))) {
@@ -169,7 +169,7 @@ class LimitsTest {
         }
     }
 
-    /** It is in the log of the cluster, and whoever refuses it never gets what follows. */
+    /** Such an entry is already in the cluster's log, and a node that refused it could never catch up. */
     @Test
     void whatAPeerSendsMayBeLongerThanWhatThisNodeTakesFromItsClients() throws Exception {
         try (Served sender = served(Served.options());
@@ -194,7 +194,7 @@ class LimitsTest {
     void aClientWhoseCommandTakesLongIsNotIdle() throws IOException {
         try (Served served = served(Served.options().idleTimeout(Duration.ofMillis(300)))) {
             served.engine.special = (session, command) -> {
-                session.busy = served.engine.sessions.indexOf(session) == 0; // from its first command on
+                session.busy = served.engine.sessions.indexOf(session) == 0; // the first client stays busy from its first command on
                 return false;
             };
             Wire busy = served.connect();
@@ -210,7 +210,7 @@ class LimitsTest {
 
     @Test
     void aHalfSentCommandIsNotWaitedForTooLong() throws IOException {
-        // An engine with a thread of its own might answer only after the time is over.
+        // Use an unthreaded engine: a threaded engine might answer only after the timeout.
         try (Served served = new Served(Served.options().partialCommandTimeout(Duration.ofMillis(500)), false)) {
             assertEquals(
                     "+PONG\r\n", served.connect().send("PING\r\n*2\r\n$4\r\nEC").rest());
@@ -234,7 +234,7 @@ class LimitsTest {
             while (commandBegan - connected < 5 * limit / 2) {
                 long now = System.nanoTime();
                 if (!endsOneCommandAndBeginsTheNext(wire)) {
-                    // Rightly so only if this machine has stood still in the middle of a command.
+                    // The disconnect is correct only if this host stalled in the middle of a command.
                     assertTrue(System.nanoTime() - commandBegan >= limit, "a busy client was disconnected");
                     connected = now;
                     wire = served.connect().send("PI");
@@ -258,9 +258,10 @@ class LimitsTest {
         try (Served served = served(Served.options().maxOutputBytes(4 << 20))) {
             Wire slow = served.connect();
             slow.socket.setReceiveBufferSize(4096);
-            slow.ask("PING\r\n", 7); // so that it has a session
+            slow.ask("PING\r\n", 7); // so that this client gets the first session
             Wire other = served.connect();
-            // The commands of one read: reading stops only after it, so all of their replies must be kept somewhere.
+            // These commands arrive in one read. Reading pauses only after that read, so all their replies must be
+            // buffered.
             slow.send("ZEROS 1000000\r\n".repeat(100));
             await().until(() -> served.engine.sessions.get(0).closed);
             assertEquals("+PONG\r\n", other.ask("PING\r\n", 7));
@@ -295,7 +296,7 @@ class LimitsTest {
             for (int i = 0; i < 9; i++) {
                 Wire slow = served.connect();
                 slow.socket.setReceiveBufferSize(4096);
-                slow.ask("ZEROS 7000000\r\n", 10); // Once the reply has begun, all of it is counted.
+                slow.ask("ZEROS 7000000\r\n", 10); // Once the reply has begun to arrive, all of it has been charged to the budget.
             }
             assertEquals(
                     8_000_012,
@@ -310,7 +311,7 @@ class LimitsTest {
             for (int i = 0; i < 20; i++) {
                 Wire wire = served.connect();
                 wire.socket.setReceiveBufferSize(4096);
-                wire.send("ZEROS 1000000\r\n".repeat(6)); // each of them may hold that much, all together may not
+                wire.send("ZEROS 1000000\r\n".repeat(6)); // within the limit for one client, but beyond the budget for all together
                 slow.add(wire);
             }
             Wire other = served.connect();
@@ -344,7 +345,7 @@ class LimitsTest {
         }
     }
 
-    /** It takes memory too, and time to copy. */
+    /** Kernel buffers also cost memory, and time to copy. */
     @Test
     void theSystemTakesNoMegabytesForAClientThatDoesNotRead() throws IOException {
         assumeTrue(Epoll.isAvailable(), "only Netty's epoll can limit that");
@@ -366,7 +367,7 @@ class LimitsTest {
                 try {
                     slow.send(command.repeat(100_000));
                 } catch (IOException e) {
-                    // closed at the end
+                    // the test closes the connection at its end
                 }
             });
             sender.start();
@@ -379,7 +380,7 @@ class LimitsTest {
         }
     }
 
-    /** Whether nothing was executed between two answers that another client got. */
+    /** Whether the slow client's commands made no progress during a hundred round trips of another client. */
     private static boolean settled(Served served, Wire other) throws Exception {
         long before = served.engine.executed.stream().filter("zeros"::equals).count();
         for (int i = 0; i < 100; i++) {

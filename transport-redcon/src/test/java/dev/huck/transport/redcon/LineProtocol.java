@@ -13,13 +13,13 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * An example of another protocol: after a greeting, each line is a command and each answer a line.
+ * An example of a protocol other than RESP: after a greeting, each line is a command and each answer is a line.
  *
- * @param greeting what a client says first
+ * @param greeting the first bytes that a client of this protocol sends
  */
 public record LineProtocol(String name, String greeting) implements Protocol {
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by {@link java.util.ServiceLoader}. */
     public LineProtocol() {
         this("lines", "lines, please\n");
     }
@@ -39,7 +39,7 @@ public record LineProtocol(String name, String greeting) implements Protocol {
         return new Lines(connection, greeting.getBytes(UTF_8).length);
     }
 
-    /** Sends commands in the order of their lines. Their answers come in the same order. */
+    /** Sends each line as a command, and writes the answers in the same order. */
     private static final class Lines implements ByteHandler {
         private final ByteConnection connection;
         private final Client client;

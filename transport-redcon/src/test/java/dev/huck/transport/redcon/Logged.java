@@ -7,7 +7,7 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** What the transport logs while this is open. */
+/** Captures the transport's log messages until it is closed. */
 final class Logged implements AutoCloseable {
     private final Logger logger = (Logger) LoggerFactory.getLogger("dev.huck.transport.redcon");
     private final ListAppender<ILoggingEvent> events = new ListAppender<>();
@@ -18,7 +18,7 @@ final class Logged implements AutoCloseable {
     }
 
     List<String> at(Level level) {
-        synchronized (events) { // as it is while something is added
+        synchronized (events) { // the appender holds the same lock while it adds an event
             return events.list.stream()
                     .filter(event -> event.getLevel() == level)
                     .map(ILoggingEvent::getFormattedMessage)

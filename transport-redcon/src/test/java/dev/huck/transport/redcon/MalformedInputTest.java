@@ -13,7 +13,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Whatever a client sends, it gets a clear error or is disconnected, memory stays, and others are served. */
+/**
+ * Checks that malformed or oversized input gets a clear error or a disconnect, that memory stays bounded, and that
+ * other clients are still served.
+ */
 class MalformedInputTest {
     private static final long MIB = 1 << 20;
     private Served served;
@@ -86,7 +89,7 @@ class MalformedInputTest {
                 }
             }
         } catch (SocketException e) {
-            // closed already; the reason is still to be read
+            // the server has already closed the connection; its error can still be read
         }
         most = Math.max(most, used());
         assertEquals("-ERR Protocol error: too big inline request\r\n", wire.rest());
@@ -129,7 +132,7 @@ class MalformedInputTest {
         Wire next = served.connect();
         next.send("PING\r\n*2\r\n$4\r\nECHO\r\n$60000000\r\n" + "x".repeat(1 << 20))
                 .read(7);
-        awaitHalfSent(1 << 20); // the refused one has given back what it had
+        awaitHalfSent(1 << 20); // succeeds only if the rejected client's memory was released
     }
 
     @Test
@@ -153,7 +156,7 @@ class MalformedInputTest {
             try {
                 refused += wire.line().startsWith("-BUSY ") ? 1 : 0;
             } catch (java.net.SocketTimeoutException e) {
-                // one that was early enough
+                // this client connected before the budget ran out
             }
         }
         assertTrue(refused > 50 && refused < 100, "refused " + refused);
@@ -179,13 +182,13 @@ class MalformedInputTest {
                     refused++;
                 }
             } catch (java.net.SocketTimeoutException e) {
-                // one that was early enough
+                // this client connected before the budget ran out
             }
         }
         assertTrue(refused >= 10 && refused < 20, "refused " + refused);
     }
 
-    /** What is measured earlier may still be in the socket. */
+    /** Waits until the server has read the partial commands, so that a memory measurement includes them. */
     private void awaitHalfSent(long bytes) {
         await().until(() -> served.exchange("CLIENT LIST\r\n")
                         .lines()
@@ -195,7 +198,7 @@ class MalformedInputTest {
                 >= bytes);
     }
 
-    /** Heap in use after a collection, and direct memory. */
+    /** Returns the heap in use after a garbage collection, plus the direct memory in use. */
     private static long used() {
         System.gc();
         Runtime runtime = Runtime.getRuntime();

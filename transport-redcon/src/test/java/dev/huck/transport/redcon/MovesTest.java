@@ -11,7 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Clients are sent to another node. */
+/** Tests how clients are asked to move to another node. */
 class MovesTest {
     private static final Duration SOON = Duration.ofSeconds(20);
 
@@ -38,7 +38,7 @@ class MovesTest {
             assertEquals(begin + "$14\r\n127.0.0.1:7482\r\n", byAddress.read(begin.length() + 21));
             assertEquals(begin + "$14\r\nlocalhost:7482\r\n", byName.read(begin.length() + 21));
             assertEquals(begin + "_\r\n", byItself.read(begin.length() + 3));
-            assertEquals("+PONG\r\n", old.ask("PING\r\n", 7), "it can't tell such a message from a reply");
+            assertEquals("+PONG\r\n", old.ask("PING\r\n", 7), "a RESP2 client must get no push message");
             assertFalse(gone.isDone());
             byAddress.close();
             byName.close();

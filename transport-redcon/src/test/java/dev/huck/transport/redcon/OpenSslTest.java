@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The programs that people use, with the certificates that the manual tells them to make. */
+/**
+ * Tests TLS against {@code openssl} and {@code redis-cli}, with certificates that are created by the manual's commands.
+ */
 @Timeout(120)
 @EnabledIf("areInstalled")
 class OpenSslTest {
@@ -73,7 +75,9 @@ class OpenSslTest {
         }
     }
 
-    /** OpenSSL reports an error if a connection ends before TLS has: somebody may have cut it off. */
+    /**
+     * OpenSSL reports an error if a connection ends without close_notify, because the stream may have been truncated.
+     */
     @Test
     void aNodeThatStopsAlsoEndsTls() throws Exception {
         BufferedReader said;
@@ -86,7 +90,7 @@ class OpenSslTest {
             client.getOutputStream().write("PING\r\n".getBytes(US_ASCII));
             client.getOutputStream().flush();
             said = client.inputReader(US_ASCII);
-            // Before the reply, it tells about certificates.
+            // Skip the certificate details that openssl prints before the reply.
             for (String line = said.readLine(); !"+PONG".equals(line); line = said.readLine()) {
                 assertNotNull(line, "no reply");
             }
@@ -122,7 +126,7 @@ class OpenSslTest {
         return "redis-cli -h 127.0.0.1 -p " + served.transport.address().replaceFirst(".*:", "") + " " + more;
     }
 
-    /** Returns what the commands print, errors included. */
+    /** Runs shell commands and returns their standard output and standard error. */
     private static String run(String commands) throws IOException, InterruptedException {
         ProcessBuilder shell = new ProcessBuilder("sh", "-c", commands).redirectErrorStream(true);
         if (directory != null) {

@@ -87,7 +87,7 @@ class OpeningTest {
         }
     }
 
-    /** What only Netty 4.2 has is named in one class, which is left alone where 4.1 is. */
+    /** Only one class may use the API of Netty 4.2, and that class is not loaded under Netty 4.1. */
     @Test
     void noOtherClassNeedsNetty42() throws Exception {
         Path classes = Path.of(RedconProvider.class

@@ -20,7 +20,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PeerSecretTest {
     private static final String SECRET = "a secret of nodes";
 
-    /** Each row is a step of introducing or changing a secret in a running cluster, by restarts of one node at a time. */
+    /**
+     * Each row is a step of introducing or rotating a secret in a running cluster, by restarting one node at a time.
+     */
     @ParameterizedTest
     @CsvSource({
         "one,      , one, ",

@@ -11,12 +11,12 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Clients of several protocols on one port are told apart by their first bytes. */
+/** Checks that clients of several protocols on one port are distinguished by their first bytes. */
 class ProtocolTest {
     private static final LineProtocol LINES = new LineProtocol();
     private static final LineProtocol ROWS = new LineProtocol("rows", "line up\n");
 
-    /** Never sure. */
+    /** A protocol that never decides whether it matches. */
     private static final Protocol DOUBTER = TestProtocol.unspoken(start -> Protocol.Match.UNDECIDED);
 
     @Test
@@ -35,7 +35,7 @@ class ProtocolTest {
             Wire other = served.connect();
             for (char next : "lines, please\necho hello".toCharArray()) {
                 wire.send("" + next);
-                assertEquals("+PONG\r\n", other.ask("PING\r\n", 7)); // so that the transport has read it alone
+                assertEquals("+PONG\r\n", other.ask("PING\r\n", 7)); // so that the transport reads each byte separately
             }
             assertEquals("hello\n", wire.ask("\n", 6));
         }
@@ -110,7 +110,7 @@ class ProtocolTest {
             assertEquals("+PONG\r\n", served.connect().ask("PING\r\n", 7));
             assertEquals("hello\n", served.connect().ask(LINES.greeting() + "echo hello\n", 6));
             Duration took = Duration.ofNanos(System.nanoTime() - began);
-            // Far less than the time that an undecided client has.
+            // Far less than the timeout for an undecided client.
             assertTrue(took.toSeconds() < 10, () -> "served after " + took);
         }
     }

@@ -23,7 +23,7 @@ import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A program adds a protocol by putting its jar on the class path or on the module path. */
+/** Checks that a program can add a protocol by putting its jar on the class path or on the module path. */
 class ProtocolsOnThePathTest {
     private static final String NAME = LineProtocol.class.getName();
 
@@ -78,7 +78,7 @@ class ProtocolsOnThePathTest {
         }
     }
 
-    /** The protocol of the tests in a jar, with a provider's name. */
+    /** Builds a jar with the test protocol and a service file that names the given provider. */
     private Path jar(String provider) throws IOException {
         Path jar = folder.resolve("lines.jar");
         Path classes = Path.of(LineProtocol.class
@@ -104,7 +104,7 @@ class ProtocolsOnThePathTest {
         entries.closeEntry();
     }
 
-    /** Does not ask its parent for the protocol, which has it too, among the classes of the tests. */
+    /** Loads the protocol from the jar, although the parent class loader also has it among the test classes. */
     private static final class ClassPath extends URLClassLoader {
         ClassPath(URL jar) {
             super(new URL[] {jar}, ProtocolsOnThePathTest.class.getClassLoader());

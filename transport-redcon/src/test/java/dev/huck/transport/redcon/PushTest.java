@@ -8,7 +8,7 @@ import dev.huck.raft.api.spi.ClientConnection;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** The engine writes to clients that have no command in progress, from a thread of its own. */
+/** Tests push messages, which the engine writes from its own thread to clients that have no command in progress. */
 class PushTest {
     private static final int MIB = 1 << 20;
 
@@ -38,7 +38,7 @@ class PushTest {
             slow.ask("PING\r\n", 7);
             Wire other = served.connect();
             while (!served.engine.sessions.get(0).closed) {
-                for (int i = 0; i < 1000; i++) { // many more after the end than the event loop needs to notice it
+                for (int i = 0; i < 1000; i++) { // keeps pushing after the overflow, until the event loop has closed the connection
                     push(connection(served), "x".repeat(1000));
                 }
                 assertEquals("+PONG\r\n", other.ask("PING\r\n", 7));
@@ -69,7 +69,7 @@ class PushTest {
         }
     }
 
-    /** Each of them may reach Netty on its own, which needs much more memory for it than its bytes. */
+    /** Each message could reach Netty as a separate write, which needs much more memory than the message's bytes. */
     @Test
     void shortMessagesThatAreNotReadTakeLittleMoreThanTheirBytes() throws IOException {
         try (Served served = new Served(Served.options().maxOutputBytes(MIB), true)) {
@@ -77,7 +77,7 @@ class PushTest {
             slow.ask("PING\r\n", 7);
             ClientConnection connection = connection(served);
             Wire other = served.connect();
-            // Until the system's own buffers are full.
+            // First fill the kernel's socket buffers.
             while (unread(other) < MIB / 4) {
                 push(connection, "x".repeat(64 << 10));
             }
@@ -85,7 +85,7 @@ class PushTest {
             long most = 0;
             for (int i = 1; !served.engine.sessions.get(0).closed; i++) {
                 push(connection, "tick");
-                // Time for the event loop, so that it does not find several of them at once.
+                // Give the event loop time, so that it sees each message separately.
                 long began = System.nanoTime();
                 while (System.nanoTime() - began < 10_000) {
                     Thread.onSpinWait();
@@ -106,7 +106,7 @@ class PushTest {
         connection.flush();
     }
 
-    /** Bytes that wait for the first client. */
+    /** Returns the number of bytes that are waiting for the first client. */
     private static long unread(Wire other) throws IOException {
         other.send("CLIENT LIST ID 1\r\n").line();
         String line = other.line();
@@ -114,7 +114,7 @@ class PushTest {
         return Long.parseLong(line.replaceAll(".* omem=(\\d+) .*", "$1"));
     }
 
-    /** Heap in use after a collection. The messages themselves are outside of it. */
+    /** Returns the heap in use after a garbage collection. The messages' bytes are off-heap. */
     private static long used() {
         System.gc();
         Runtime runtime = Runtime.getRuntime();

@@ -12,7 +12,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
 
-/** Redcon is held to what the engine relies on. */
+/** Runs the testkit's transport contract against the redcon transport. */
 class RedconContractTest extends TransportContract {
 
     @Override
@@ -45,7 +45,7 @@ class RedconContractTest extends TransportContract {
                         .append("\r\n");
             }
 
-            /** The engine of the suite answers with strings of bytes. */
+            /** The contract's engine answers only with bulk strings. */
             @Override
             public Result receive() throws IOException {
                 String header = wire.line();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The same bytes to a redis-server and to this transport give the same replies. */
+/** Checks that a real redis-server and this transport give the same replies to the same bytes. */
 class RedisDifferentialTest {
     private static final Pattern UNKNOWN = Pattern.compile("-ERR unknown command [^\r\n]*");
 
@@ -33,7 +33,7 @@ class RedisDifferentialTest {
     static void open(@TempDir Path directory) throws IOException {
         Programs.require("redis-server");
         redis = new RedisProcess(Starter.DIRECT, "redis-server", directory, Ports.free(), List.of());
-        // As many arguments as Redis takes: what it waits for must not be an error here.
+        // Use Redis's limits, so that input for which Redis keeps waiting is not an error here.
         served = new Served(Served.options().maxArguments(Integer.MAX_VALUE).maxCommandBytes(512 << 20), true);
     }
 
@@ -168,14 +168,16 @@ class RedisDifferentialTest {
         assertEquals(errorsAsText(expected), errorsAsText(served.exchange(stream)), message);
     }
 
-    /** Redis quotes an unknown command's bytes. Huck's errors are text, so it replaces those that are not UTF-8. */
+    /**
+     * Normalizes errors: Redis quotes an unknown command's raw bytes, while Huck replaces the bytes that are not UTF-8.
+     */
     private static String errorsAsText(String replies) {
         return UNKNOWN.matcher(replies)
                 .replaceAll(
                         line -> Matcher.quoteReplacement(new String(line.group().getBytes(ISO_8859_1), UTF_8)));
     }
 
-    /** Pings and echoes in both forms. */
+    /** Generates PING and ECHO commands, both inline and as arrays. */
     private static String commands(Random random) {
         StringBuilder stream = new StringBuilder();
         int count = 1 + random.nextInt(6);
@@ -194,7 +196,7 @@ class RedisDifferentialTest {
         return stream.toString();
     }
 
-    /** Some bytes changed, dropped, doubled or cut off. */
+    /** Corrupts a stream by changing, deleting or inserting bytes, or by truncating it. */
     private static String broken(Random random, String stream) {
         StringBuilder changed = new StringBuilder(stream);
         String likely = "*$\r\n\"'\\ 0123456789-x:+PE";
@@ -210,7 +212,10 @@ class RedisDifferentialTest {
         return changed.toString();
     }
 
-    /** Bytes of which the protocol is made, in any order; no zero, at which Redis's search for a line's end gives up. */
+    /**
+     * Generates random protocol characters. Zero bytes are excluded, because Redis stops searching for a line's end at
+     * a zero byte.
+     */
     private static String noise(Random random) {
         String alphabet = "*$12-\r\n\"'\\xab PING";
         StringBuilder stream = new StringBuilder();

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Where the engine has no {@code MULTI}: nothing of a transaction is carried out, and its client is told so. */
+/**
+ * Checks that, if the engine has no {@code MULTI}, no command of a transaction is executed and the client gets errors.
+ */
 class RefusedTransactionTest {
     private static final String UNKNOWN = "-ERR unknown command 'MULTI', with args beginning with: \r\n";
     private static final String NOT_DONE = "-" + RefusedTransaction.NOT_DONE + "\r\n";
@@ -78,10 +80,10 @@ class RefusedTransactionTest {
                 served.exchange("CLIENT REPLY OFF\r\nMULTI\r\nPING\r\nEXEC\r\nCLIENT REPLY ON\r\nPING\r\n"));
     }
 
-    /** Else one that knows of the refusal and sends no end would be refused for ever. */
+    /** Without the timeout, a client that noticed the refusal and sends no EXEC would be refused forever. */
     @Test
     void aTransactionWithoutAnEndIsWaitedForAsAHalfSentCommandIs() throws IOException {
-        // An engine with a thread of its own might answer only after the time is over.
+        // Use an unthreaded engine: a threaded engine might answer only after the timeout.
         try (Served impatient = new Served(Served.options().partialCommandTimeout(Duration.ofMillis(500)), false)) {
             Wire client = impatient.connect();
             assertEquals(UNKNOWN, client.send("MULTI\r\n").rest());
@@ -89,7 +91,7 @@ class RefusedTransactionTest {
             assertEquals(UNKNOWN + ABORTED, other.ask("MULTI\r\nEXEC\r\n", (UNKNOWN + ABORTED).length()));
             other.socket.setSoTimeout(1000);
             org.junit.jupiter.api.Assertions.assertThrows(
-                    java.net.SocketTimeoutException.class, () -> other.read(1), "its end has come: it stays");
+                    java.net.SocketTimeoutException.class, () -> other.read(1), "a client that ended its transaction must stay connected");
         }
     }
 }

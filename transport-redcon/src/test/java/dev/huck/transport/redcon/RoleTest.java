@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** What a greeting says of the node, which is what the engine says of itself. */
+/** Checks that the role in the reply to {@code HELLO} is the role that the engine reports. */
 class RoleTest {
     @Test
     void aNodeThatDoesNotLeadGreetsAsAReplica() throws IOException {

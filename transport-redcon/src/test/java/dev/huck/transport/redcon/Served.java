@@ -8,7 +8,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/** A transport on a free port with a {@link FakeEngine} behind it, and the clients that a test has opened. */
+/**
+ * A transport on a free port with a {@link FakeEngine} behind it, and the client connections that a test has opened.
+ */
 public final class Served implements AutoCloseable {
     public final FakeEngine engine;
     public final Transport transport;
@@ -34,7 +36,7 @@ public final class Served implements AutoCloseable {
         return wire;
     }
 
-    /** A connection of its own for one exchange. */
+    /** Opens a new connection, sends the text, half-closes, and returns all replies. */
     public String exchange(String text) throws IOException {
         try (Wire wire = new Wire(transport.address())) {
             return wire.exchange(text);

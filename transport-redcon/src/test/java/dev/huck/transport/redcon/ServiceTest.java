@@ -29,16 +29,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** What a service that speaks another protocol can rely on, and what it can't do to others. */
+/** Tests the guarantees for a service that speaks a protocol other than RESP, and its isolation from other clients. */
 class ServiceTest {
     private static final int MIB = 1 << 20;
 
-    /** The connections that were opened, each with what happens on it. */
+    /** The handlers of the connections that were opened, each with its recorded events. */
     private final BlockingQueue<Visit> visits = new LinkedBlockingQueue<>();
 
     private static final class Visit implements ByteHandler {
         final ByteConnection connection;
-        /** What was received, then {@code closed}. */
+        /** The received texts, followed by {@code closed}. */
         final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
         final Semaphore writable = new Semaphore(0);
@@ -50,7 +50,7 @@ class ServiceTest {
         }
 
         private void note(String event) {
-            Consumer<String> then = onEvent; // a test that has seen the event may change it
+            Consumer<String> then = onEvent; // read first, because a test that has seen the event may replace the callback
             events.add(event);
             then.accept(event);
         }
@@ -93,12 +93,12 @@ class ServiceTest {
 
     private Visit visit() throws InterruptedException {
         Visit visit = visits.poll(30, TimeUnit.SECONDS);
-        assertTrue(visit != null, "nobody has come");
+        assertTrue(visit != null, "no connection was opened");
         assertEquals("!", visit.next());
         return visit;
     }
 
-    /** Also if the connection's own thread is one of them. */
+    /** The order must also hold if the connection's own thread is one of the writers. */
     @Test
     void whatSeveralThreadsWriteArrivesInTheOrderOfTheirCalls() throws Exception {
         try (Served served = served(Served.options())) {
@@ -131,7 +131,7 @@ class ServiceTest {
         }
     }
 
-    /** A machine whose buffers are full confirms nothing more, like one without a network. */
+    /** A host whose receive buffer is full accepts no more data, like a host that has lost its network. */
     @Test
     void aConnectionWhoseClientConfirmsNothingIsClosedAfterTheLimit() throws Exception {
         assumeTrue(Epoll.isAvailable(), "only Netty's epoll can do that");
@@ -188,12 +188,12 @@ class ServiceTest {
             Wire wire = served.connect().send("!");
             Visit visit = visit();
             assertTrue(visit.connection.isWritable());
-            visit.write("x".repeat(32 * MIB)); // more than the system takes
+            visit.write("x".repeat(32 * MIB)); // more than the kernel buffers
             assertFalse(visit.connection.isWritable());
             assertEquals("+PONG\r\n", served.exchange("PING\r\n"));
             assertEquals(0, visit.writable.availablePermits());
             assertEquals(32 * MIB, wire.read(32 * MIB).length());
-            assertTrue(visit.writable.tryAcquire(30, TimeUnit.SECONDS), "not told");
+            assertTrue(visit.writable.tryAcquire(30, TimeUnit.SECONDS), "the service was not notified");
             assertTrue(visit.connection.isWritable());
         }
     }
@@ -211,7 +211,7 @@ class ServiceTest {
                 slow.write(piece);
             }
             slow.write(piece);
-            assertFalse(slow.connection.isWritable(), "who writes while it is would never stop");
+            assertFalse(slow.connection.isWritable(), "a closed connection must not be writable");
             quick.write("hello");
             assertEquals("hello", other.read(5));
             assertEquals("+PONG\r\n", served.exchange("PING\r\n"));
@@ -251,13 +251,13 @@ class ServiceTest {
                     int some = client.write(ByteBuffer.allocate(64 << 10));
                     sent += some;
                     last = some > 0 ? System.nanoTime() : last;
-                    assertTrue(sent < 64 * MIB, "the system's buffers are shorter");
+                    assertTrue(sent < 64 * MIB, "more was read than the kernel's buffers hold");
                 }
             }
         }
     }
 
-    /** Netty's epoll reads everything that a client has sent before its end, wanted or not. */
+    /** Netty's epoll reads all input before a client's close, even if reading is paused. */
     @Test
     void nothingIsReceivedWhilePausedEvenIfTheClientIsGone() throws Exception {
         try (Served served = served(Served.options())) {

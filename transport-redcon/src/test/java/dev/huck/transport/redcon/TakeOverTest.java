@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
-/** After the command LINES, a connection speaks a protocol of lines. */
+/** Tests connection takeover: after the command LINES, a connection speaks a line-based protocol. */
 class TakeOverTest {
     private static final LineProtocol LINES = new LineProtocol("lines", "");
     private Served served;
@@ -41,7 +41,7 @@ class TakeOverTest {
         if (!command.name().equals("lines")) {
             return false;
         }
-        session.connection.setReading(false); // what follows is not for this session
+        session.connection.setReading(false); // the following bytes are not RESP commands
         session.reply(sink -> {
             session.connection.flush();
             assertTrue(session.connection.takeOver(LINES::connected, this::client));
@@ -49,7 +49,7 @@ class TakeOverTest {
         return true;
     }
 
-    /** Often, as the engine does so on a thread of its own. */
+    /** Repeated, because the engine takes the connection over on its own thread. */
     @RepeatedTest(100)
     void whatFollowsInTheSameReadIsNoCommandAnyMore() throws IOException {
         Wire wire = served.connect();
@@ -74,11 +74,14 @@ class TakeOverTest {
         Wire wire = served.connect();
         String command = "*2\r\n$4\r\nECHO\r\n$3\r\nabc\r\n";
         wire.ask("PING\r\n" + command.substring(0, 20), 7);
-        takeOver(connection -> connection::write); // sends back what it gets
+        takeOver(connection -> connection::write); // echoes its input
         assertEquals(command, wire.ask(command.substring(20), command.length()));
     }
 
-    /** Its connection is not read from, as memory for the rest of the command is to be found on a thread that is busy. */
+    /**
+     * Reading is paused during the takeover, because the command's buffer is being allocated on a thread that is
+     * blocked.
+     */
     @Test
     void aLongCommandThatHasHalfArrivedIsPassedOn() throws Exception {
         Wire wire = served.connect();
@@ -128,7 +131,7 @@ class TakeOverTest {
         }
     }
 
-    /** With or without another protocol: the engine may want no more in the middle of a read. */
+    /** The engine may pause reading in the middle of a socket read, with or without a takeover. */
     @Test
     void aReadGoesOnWhereTheEngineHasStoppedIt() throws IOException {
         served.engine.special = (session, command) -> {

@@ -6,18 +6,18 @@ import dev.huck.raft.api.spi.Protocol;
 import java.nio.ByteBuffer;
 import java.util.function.Function;
 
-/** A protocol made of what a test needs. */
+/** A protocol whose matcher and handler a test supplies. */
 record TestProtocol(Function<ByteBuffer, Match> matcher, Function<ByteConnection, ByteHandler> opener)
         implements Protocol {
 
-    /** One that nobody speaks. */
+    /** Creates a protocol that fails the test if a client is assigned to it. */
     static TestProtocol unspoken(Function<ByteBuffer, Match> matcher) {
         return new TestProtocol(matcher, connection -> {
             throw new AssertionError("nobody speaks it");
         });
     }
 
-    /** One whose clients say {@code !} first. */
+    /** Creates a protocol whose clients send {@code !} first. */
     static TestProtocol of(Function<ByteConnection, ByteHandler> opener) {
         return new TestProtocol(start -> start.get(0) == '!' ? Match.YES : Match.NO, opener);
     }

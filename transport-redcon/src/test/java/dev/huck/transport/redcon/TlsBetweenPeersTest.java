@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When two nodes can't speak TLS with each other, the logs of both say why. */
+/** Checks that, when TLS between two nodes fails, both nodes log the reason. */
 @Timeout(60)
 class TlsBetweenPeersTest {
     private static final String REFUSED = "it refuses this node's certificate of CN=";
@@ -82,7 +82,7 @@ class TlsBetweenPeersTest {
                 REFUSED + "called for n1.example");
     }
 
-    /** Java shows no certificate to a server that names other authorities. */
+    /** Java presents no certificate to a server that requests other authorities. */
     @Test
     void noCertificate() throws Exception {
         String why = "a node needs a certificate that this one trusts (--tls-cert, --tls-ca)";

@@ -68,7 +68,7 @@ class TlsTest {
         }
     }
 
-    /** As {@code printf … | client}: commands, the end, and then the replies. */
+    /** Behaves like {@code printf … | client}: sends commands, half-closes, and then reads the replies. */
     @Test
     void whoHasEndedItsSideGetsItsReplies() throws Exception {
         try (Served served = new Served(certificates.node("a"), true);
@@ -88,7 +88,7 @@ class TlsTest {
         }
     }
 
-    /** The hello is written by hand, as Java's own client would refuse to send it. */
+    /** The ClientHello is written by hand, because Java's own client would refuse to send it. */
     @Test
     void anOldVersionIsRefusedAndBothSidesAreToldWhy() throws Exception {
         String hello = "16 0302 002d" + " 01 000029 0302" + " 00".repeat(32) + " 00 0002 c009 0100";
@@ -145,14 +145,14 @@ class TlsTest {
         }
     }
 
-    /** What is sent is checked, although nothing has to be. */
+    /** A client certificate is optional, but is verified if the client presents one. */
     @Test
     void aClientsCertificateOfAnotherAuthorityIsRefused(@TempDir Path elsewhere) throws Exception {
         X509Bundle foreign = Certificates.here("c").buildIssuedBy(certificates.authority);
         Certificates others = new Certificates(elsewhere);
         try (Served served = new Served(certificates.node("a").tlsCa(others.ca()), true);
                 SSLSocket client = certificates.connect(served.transport.address(), foreign)) {
-            // Java keeps back what the server's authorities did not issue, so this client comes without.
+            // Java withholds a certificate that the server's authorities did not issue, so this client presents none.
             assertEquals("+PONG\r\n", ask(client, "PING\r\n", 7));
         }
         X509Bundle old = Certificates.expired("c").buildIssuedBy(certificates.authority);
@@ -170,7 +170,7 @@ class TlsTest {
         try (Served served = new Served(certificates.node("a").maxConnections(1), true);
                 SSLSocket client = certificates.connect(served.transport.address(), null)) {
             assertEquals("+PONG\r\n", ask(client, "PING\r\n", 7));
-            // Each connects only when its turn has come: without a seat, it has a second to say what it is.
+            // Connect each client just before use: beyond the limit, a connection has only a second to identify itself.
             try (SSLSocket late = certificates.connect(served.transport.address(), null)) {
                 late.getOutputStream().write("PING\r\n".getBytes(US_ASCII));
                 assertEquals("-ERR max number of clients reached\r\n", rest(late));
@@ -181,14 +181,15 @@ class TlsTest {
         }
     }
 
-    /** Those who claim to be nodes have their own thread for handshakes. */
+    /** Connections that claim to be nodes have their own handshake thread. */
     @Test
     void handshakesOfClientsKeepNoPeerOut() throws Exception {
         try (Served one = new Served(certificates.node("a"), true);
                 Served full = new Served(certificates.node("b").maxConnections(1), true);
                 SSLSocket client = certificates.connect(full.transport.address(), null)) {
             assertEquals("+PONG\r\n", ask(client, "PING\r\n", 7));
-            // Without a seat, a peer has a second for its handshake, or its frame is lost. Each try meets a new crowd.
+            // Beyond the limit, a peer has a second for its handshake, or its frame is lost. Each attempt competes with
+            // new stalled handshakes.
             byte[] frame = null;
             for (int tries = 0; tries < 5 && frame == null; tries++) {
                 for (int i = 0; i < 100; i++) {

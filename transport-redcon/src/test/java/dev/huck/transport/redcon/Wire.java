@@ -11,7 +11,7 @@ import java.io.InputStream;
 import java.net.Socket;
 import java.util.concurrent.TimeUnit;
 
-/** A client that sends bytes and sees bytes, both as ISO 8859-1 text. */
+/** A test client that sends and receives raw bytes, both as ISO 8859-1 text. */
 public final class Wire implements Closeable {
     private static final int TIMEOUT = (int) TimeUnit.SECONDS.toMillis(30);
 
@@ -35,18 +35,18 @@ public final class Wire implements Closeable {
         return this;
     }
 
-    /** Exactly as many bytes as are expected. */
+    /** Reads the given number of bytes, or fewer at the end of the stream. */
     public String read(int length) throws IOException {
         byte[] bytes = in.readNBytes(length);
         return new String(bytes, ISO_8859_1);
     }
 
-    /** Sends and reads as much as is expected. */
+    /** Sends text and reads the given number of bytes. */
     String ask(String text, int length) throws IOException {
         return send(text).read(length);
     }
 
-    /** A line, without its end. */
+    /** Reads a line and strips its line end. */
     public String line() throws IOException {
         StringBuilder line = new StringBuilder();
         for (int b = in.read(); b >= 0 && b != '\n'; b = in.read()) {
@@ -55,7 +55,7 @@ public final class Wire implements Closeable {
         return line.toString().stripTrailing();
     }
 
-    /** All up to the end of the stream; a reset counts as the end. */
+    /** Reads up to the end of the stream; a connection reset counts as the end. */
     public String rest() throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         try {
@@ -64,18 +64,18 @@ public final class Wire implements Closeable {
                 all.write(part, 0, n);
             }
         } catch (java.net.SocketException e) {
-            // closed with bytes unread
+            // the server closed the connection with unread input, which resets it
         }
         return all.toString(ISO_8859_1);
     }
 
-    /** Sends, closes the sending side and reads all that comes. */
+    /** Sends text, closes the sending side, and reads up to the end of the stream. */
     String exchange(String text) throws IOException {
         try {
             send(text);
             socket.shutdownOutput();
         } catch (java.net.SocketException e) {
-            // refused while sending; the reason is still to be read
+            // the server refused the input while it was being sent; its error can still be read
         }
         return rest();
     }

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Announces a node on the interface that has its address, and listens there. All that blocks runs on a thread of its
- * own, which also repeats the question while the engine needs an answer, as JmDNS asks only three times.
+ * Announces a node by multicast DNS on the network interface that has the node's address, and listens there for other
+ * nodes. All blocking calls run on a dedicated thread. That thread also repeats the mDNS query while the engine polls
+ * for results, because JmDNS sends a query only three times.
  */
 final class MdnsDiscovery implements Discovery {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
@@ -31,7 +32,7 @@ final class MdnsDiscovery implements Discovery {
     private final String cluster;
     private final String node;
     private final String address;
-    /** Addresses by the names of their announcements. */
+    /** The addresses of the discovered nodes, by the names of their announcements. */
     private final Map<String, String> found = new ConcurrentHashMap<>();
 
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -75,7 +76,7 @@ final class MdnsDiscovery implements Discovery {
         }
     }
 
-    /** Returns when this is closed. */
+    /** Announces this node and listens for others; blocks until the discovery is closed. */
     private void announce() throws IOException, InterruptedException {
         HostPort at = HostPort.parse(address).orElseThrow();
         InetAddress own = InetAddress.getByName(at.host());
@@ -83,7 +84,7 @@ final class MdnsDiscovery implements Discovery {
             throw new IOException("no network interface has the address " + own.getHostAddress()
                     + " of this node: start it with one as --addr or --advertise, or name the others with --join");
         }
-        // A name, as looking one up can take long.
+        // Pass a host name, because JmDNS would otherwise look one up, which can be slow.
         try (JmDNS multicast = JmDNS.create(own, node)) {
             multicast.registerService(
                     ServiceInfo.create(TYPE, node, at.port(), 0, 0, Map.of(CLUSTER, cluster, ADDRESS, address)));
@@ -100,7 +101,7 @@ final class MdnsDiscovery implements Discovery {
         }
     }
 
-    /** The threads of JmDNS. */
+    /** Records the nodes that appear and disappear. Called on the threads of JmDNS. */
     private final class Listener implements ServiceListener {
         private final JmDNS multicast;
 
@@ -118,7 +119,7 @@ final class MdnsDiscovery implements Discovery {
             found.remove(event.getName());
         }
 
-        /** Often more than once, and first without its properties. */
+        /** JmDNS often resolves a service more than once, the first time without its properties. */
         @Override
         public void serviceResolved(ServiceEvent event) {
             ServiceInfo info = event.getInfo();

@@ -3,10 +3,13 @@ package dev.huck.discovery.mdns;
 import dev.huck.raft.api.spi.Discovery;
 import dev.huck.raft.api.spi.DiscoveryProvider;
 
-/** Finds the nodes on the same network that are started with the same name. */
+/**
+ * Provides discovery by multicast DNS, which finds the nodes on the local network that were started with the same
+ * discovery name.
+ */
 public final class MdnsProvider implements DiscoveryProvider {
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by {@link java.util.ServiceLoader}. */
     public MdnsProvider() {}
 
     @Override

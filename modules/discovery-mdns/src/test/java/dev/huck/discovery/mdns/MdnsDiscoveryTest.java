@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** On the loopback interface alone. */
+/** Tests multicast DNS discovery, using only the loopback interface. */
 @Tag("ci")
 class MdnsDiscoveryTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);

@@ -5,17 +5,20 @@ import dev.huck.raft.api.Options;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Whether a port may be open to other machines. */
+/** Checks that authentication is configured before a node listens on an address that other hosts can reach. */
 public final class Exposure {
-    /** Instead of a peers' secret before: there was none, and nodes that prove nothing are accepted. */
+    /**
+     * The value of the previous peer secret which means that there was none, so that peers without a secret are
+     * accepted.
+     */
     private static final String NONE = "none";
 
     private Exposure() {}
 
     /**
-     * Refuses to listen where others could connect, unless clients and peers have to prove who they are.
+     * Refuses to listen on a non-loopback address, unless both clients and peers must authenticate.
      *
-     * @throws HuckException.StartFailed with what is missing
+     * @throws HuckException.StartFailed with a message that names the missing settings
      */
     public static void check(Options options, HostPort wanted) {
         String missing = missing(options);
@@ -29,13 +32,16 @@ public final class Exposure {
         }
     }
 
-    /** What must be set for that, as a request; empty if nothing. */
+    /**
+     * Returns instructions for configuring the missing authentication; empty if nothing is missing or {@code insecure}
+     * is set.
+     */
     public static String missing(Options options) {
         List<String> missing = new ArrayList<>();
         if (options.password().isEmpty()) {
             missing.add("set a password for clients (--auth-file)");
         }
-        // With the authorities that Java trusts, anybody can get a certificate.
+        // TLS without a private CA does not authenticate peers: anybody can get a certificate from a public authority.
         if (!requiresSecret(options) && options.tlsCa().isEmpty()) {
             missing.add("give all nodes a secret (--peer-secret-file) or certificates of an authority of your own"
                     + " (--tls-cert, --tls-key, --tls-ca)");
@@ -43,7 +49,7 @@ public final class Exposure {
         return options.insecure() ? "" : String.join(", and ", missing);
     }
 
-    /** Whether peers that don't prove a secret are refused. */
+    /** Whether peers must authenticate with the peer secret. */
     public static boolean requiresSecret(Options options) {
         return options.peerSecret().isPresent()
                 && !NONE.equals(options.peerSecretBefore().orElse(null));

@@ -3,16 +3,16 @@ package dev.huck.raft.api.internal;
 import java.util.Arrays;
 
 /**
- * Redis's glob patterns for bytes: {@code *} matches any number of bytes, {@code ?} one, {@code [a-c]} one of these,
- * {@code [^x]} any other one, and {@code \} escapes the next byte. Edge cases are as in Redis: an unclosed class ends
- * with the pattern, ranges may be reversed, and bytes are compared as signed.
+ * Redis's glob patterns for bytes: {@code *} matches any number of bytes, {@code ?} one byte, {@code [a-c]} one of the
+ * listed bytes, {@code [^x]} any byte not listed, and {@code \} escapes the next byte. Edge cases are as in Redis: an
+ * unclosed class ends with the pattern, ranges may be reversed, and bytes are compared as signed.
  */
 public final class Glob {
     private final byte[] pattern;
     private final boolean ignoreCase;
 
     /**
-     * Creates a pattern that respects case.
+     * Creates a case-sensitive pattern.
      *
      * @param pattern the pattern
      */
@@ -21,7 +21,7 @@ public final class Glob {
     }
 
     /**
-     * Creates a pattern.
+     * Creates a pattern that optionally ignores case.
      *
      * @param pattern the pattern
      * @param ignoreCase whether ASCII letters match in either case
@@ -49,7 +49,7 @@ public final class Glob {
      * needs backtracking: everything before it has already matched as far left as possible.
      *
      * @param text the text
-     * @return true if it does
+     * @return true if the text matches
      */
     public boolean matches(byte[] text) {
         if (text.length == 0) {
@@ -92,7 +92,10 @@ public final class Glob {
         return at;
     }
 
-    /** Matches one byte. Returns the position in the pattern after what matched, or -1. */
+    /**
+     * Matches one byte. Returns the position in the pattern after the matching element, or -1 if the byte does not
+     * match.
+     */
     private int matchOne(int at, byte one) {
         return switch (pattern[at]) {
             case '?' -> at + 1;

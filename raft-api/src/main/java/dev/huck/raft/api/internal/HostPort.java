@@ -38,7 +38,7 @@ public record HostPort(String host, int port) {
     }
 
     /**
-     * Whether others could connect to this address.
+     * Whether this address is complete enough to connect to.
      *
      * @return true if it has a host, and a port other than 0
      */

@@ -4,7 +4,7 @@ import dev.huck.raft.api.spi.LiveSetting;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/** A setting that is a whole number between two limits. Refuses others in Redis's words. */
+/** A run-time setting that is an integer within a range. Other values are rejected with Redis's error messages. */
 public record NumberSetting(String name, long least, long most, LongSupplier now, LongConsumer set)
         implements LiveSetting {
     @Override

@@ -25,17 +25,20 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A file in PEM, the text format in which openssl and most authorities write certificates and keys. What it can't use, it
- * names together with the file and the command that helps.
+ * A file in PEM, the text format in which openssl and most certificate authorities write certificates and keys. Error
+ * messages name the file and, where possible, the command that converts it.
  */
 public record Pem(Path file, byte[] content) {
     private static final Pattern BLOCK =
             Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----(.*?)-----END \\1-----", Pattern.DOTALL);
 
-    /** PKCS #8 says which kind of key it holds, but the JDK has to be asked with its name. */
+    /**
+     * The key algorithms to try. A PKCS #8 key names its algorithm, but the JDK needs the name before it parses the
+     * key.
+     */
     private static final List<String> KINDS = List.of("EC", "RSA", "EdDSA");
 
-    /** Reads a file. */
+    /** Reads a PEM file, without parsing it yet. */
     public static Pem read(Path file) throws IOException {
         try {
             return new Pem(file, Files.readAllBytes(file));
@@ -72,7 +75,10 @@ public record Pem(Path file, byte[] content) {
         }
     }
 
-    /** Returns the private key. Fails if it is another certificate's: nothing else would notice before a handshake. */
+    /**
+     * Returns the private key, after checking that it belongs to the given certificate. Without this check, a mismatch
+     * would only show in the first handshake.
+     */
     public PrivateKey keyOf(Pem certified) throws GeneralSecurityException {
         PrivateKey key = key();
         if (!fits(key, certified.certificates().get(0).getPublicKey())) {
@@ -99,7 +105,7 @@ public record Pem(Path file, byte[] content) {
             signature.update(text);
             return signature.verify(signed);
         } catch (GeneralSecurityException e) {
-            return false; // keys of different kinds
+            return false; // the keys use different algorithms
         }
     }
 
@@ -133,7 +139,7 @@ public record Pem(Path file, byte[] content) {
             try {
                 return KeyFactory.getInstance(kind).generatePrivate(encoded);
             } catch (InvalidKeySpecException e) {
-                // another kind, or damaged
+                // The key uses another algorithm, or is damaged: try the next algorithm.
             }
         }
         throw new InvalidKeySpecException(file

@@ -1,8 +1,8 @@
 package dev.huck.raft.api.internal;
 
-/** What Huck and its transport both say of the Redis whose behaviour they follow. */
+/** The version of Redis that the engine and the transport both report to clients. */
 public final class Redis {
-    /** The version; clients decide by it which commands they can use. */
+    /** The reported Redis version, from which clients decide which commands they can use. */
     public static final String VERSION = "7.2.0";
 
     private Redis() {}

@@ -2,7 +2,7 @@ package dev.huck.raft.api.internal;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A memory limit for all of a node's clients together. Thread-safe. */
+/** A memory limit that all of a node's clients share. Thread-safe. */
 public class SharedBudget {
     /**
      * Bytes per client that are not counted, so that small requests are served even when other clients have used up the
@@ -13,11 +13,6 @@ public class SharedBudget {
     private final long limit;
     private final AtomicLong held = new AtomicLong();
 
-    /**
-     * Creates a budget.
-     *
-     * @param limit in bytes
-     */
     public SharedBudget(long limit) {
         this.limit = limit;
     }
@@ -38,11 +33,11 @@ public class SharedBudget {
     }
 
     /**
-     * Updates the memory that one client uses. It is counted even if this returns false; the caller must then release
-     * it with a second call.
+     * Updates the memory that one client uses. The new amount is counted even if this method returns false; the caller
+     * must then release the memory with a second call.
      *
-     * @param before the client's bytes so far, as passed in the last call
-     * @param now the client's bytes now
+     * @param before the client's previous usage in bytes, as passed in the last call
+     * @param now the client's current usage in bytes
      * @return false if the client's use has grown and the limit is exceeded
      */
     public final boolean account(long before, long now) {
@@ -52,8 +47,8 @@ public class SharedBudget {
     /**
      * Like {@link #account(long, long)}, with another limit.
      *
-     * @param before the client's bytes so far, as passed in the last call
-     * @param now the client's bytes now
+     * @param before the client's previous usage in bytes, as passed in the last call
+     * @param now the client's current usage in bytes
      * @param most the limit for this call
      * @return false if the client's use has grown and that limit is exceeded
      */

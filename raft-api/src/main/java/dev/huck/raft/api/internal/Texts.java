@@ -1,15 +1,15 @@
 package dev.huck.raft.api.internal;
 
-/** Other people's texts in messages of ours. */
+/** Truncates untrusted text before it is quoted in a log line or an error message. */
 public final class Texts {
     private Texts() {}
 
     /**
-     * Shortens a text.
+     * Truncates a text that is longer than the limit.
      *
-     * @param text any
-     * @param most how many of its characters may stay
-     * @return the text, or its start and three dots
+     * @param text the text to truncate
+     * @param most the maximum number of characters to keep
+     * @return the text, or its start followed by three dots
      */
     public static String shortened(String text, int most) {
         return text.length() <= most ? text : text.substring(0, most) + "...";

@@ -5,13 +5,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Identifies the current boot of the operating system. If it has not changed since a write, the data is still there
- * even if it was not synced and the process was killed.
+ * Identifies the current boot of the operating system. If the boot id has not changed since a write, the written data
+ * still exists, even if it was not synced and the process was killed.
  */
 public final class BootId {
     private static final Path FILE = Path.of("/proc/sys/kernel/random/boot_id");
 
-    /** A system property that overrides the operating system's boot id; so does the environment variable below. */
+    /**
+     * A system property that overrides the operating system's boot id, as the environment variable {@code HUCK_BOOT_ID}
+     * does.
+     */
     private static final String PROPERTY = "huck.boot.id";
 
     private static final String VARIABLE = "HUCK_BOOT_ID";

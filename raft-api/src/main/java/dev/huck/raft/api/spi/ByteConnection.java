@@ -19,17 +19,18 @@ public interface ByteConnection {
     String remote();
 
     /**
-     * Sends commands on behalf of this client. They take effect in the order in which they are sent, each at a consistency
-     * of its own if need be. It may do what the user {@code default} may, until it sends {@code AUTH user password}, and again
-     * after {@code RESET}; on a connection that a command has taken over, it begins as the user who sent that.
-     * Closed together with the connection.
+     * Returns an in-process client that sends commands on behalf of this connection. The commands take effect in the
+     * order in which they are sent, and each may have its own consistency level. The client has the permissions of the
+     * user {@code default} until it sends {@code AUTH user password}, and again after {@code RESET}. On a connection
+     * that a command has taken over, the client starts as the user who sent that command. The client is closed together
+     * with the connection.
      *
-     * @return always the same client of this node
+     * @return the same client on every call
      */
     Client client();
 
     /**
-     * The node that the client has connected to, for anything but commands: its state, health and metrics.
+     * The node that the client is connected to, for access to its status, health and metrics.
      *
      * @return the running node
      */
@@ -38,8 +39,8 @@ public interface ByteConnection {
     }
 
     /**
-     * For a protocol that passes this client's requests on to another member: trusts the authorities that this node trusts,
-     * and shows no certificate. May block.
+     * Returns a TLS context for a protocol that forwards this client's requests to another member. The context trusts
+     * the same authorities as this node, and presents no certificate. May block.
      *
      * @return empty if this connection is not encrypted
      */
@@ -48,38 +49,38 @@ public interface ByteConnection {
     }
 
     /**
-     * Whether somebody may run a command, which is not run.
+     * Checks whether the given credentials permit a command, without running the command.
      *
-     * @param user the name that was given; empty for none
-     * @param password the password that was given; empty for none
+     * @param user the user name that the client gave; empty for none
+     * @param password the password that the client gave; empty for none
      * @param command the command
-     * @return whether the node lets them
+     * @return true if the command is permitted
      */
     default boolean may(String user, String password, Command command) {
         return false;
     }
 
     /**
-     * Whether somebody may read the node's metrics.
+     * Checks whether the given credentials permit reading the node's metrics.
      *
-     * @param user the name that was given; empty for none
-     * @param password the password that was given; empty for none
-     * @return whether the node lets them: those who may run {@code INFO}
+     * @param user the user name that the client gave; empty for none
+     * @param password the password that the client gave; empty for none
+     * @return true if the user may run {@code INFO}
      */
     default boolean mayWatch(String user, String password) {
         return may(user, password, Command.of("info"));
     }
 
     /**
-     * Sends bytes to the client, after those of earlier calls.
+     * Sends bytes to the client, after the bytes of earlier calls.
      *
      * @param bytes copied, so the caller may use the buffer again
      */
     void write(ByteBuffer bytes);
 
     /**
-     * Whether the client reads fast enough. Write no more than a reply while it does not: a connection is closed when too
-     * much waits for its client.
+     * Whether the client reads fast enough. While it does not, write at most one more reply: the connection is closed
+     * when too many bytes are waiting for the client.
      *
      * @return false while more than 64 KiB wait to be sent
      */
@@ -93,10 +94,10 @@ public interface ByteConnection {
     void setReading(boolean reading);
 
     /**
-     * Closes the connection when the client's machine has not confirmed for that long what was sent to it. Without this, the
-     * system decides, usually after about 15 minutes.
+     * Closes the connection if the client's host leaves sent data unacknowledged for the given time (the TCP user
+     * timeout). Without this call the operating system decides, usually after about 15 minutes.
      *
-     * @param limit ignored if the transport can't do this
+     * @param limit the timeout; ignored if the transport does not support it
      */
     default void closeUnconfirmedAfter(Duration limit) {}
 

@@ -3,21 +3,21 @@ package dev.huck.raft.api.spi;
 import java.nio.ByteBuffer;
 
 /**
- * The service's side of a connection. Methods are called by one thread at a time, the connection's, and must not block. An
- * exception closes the connection.
+ * Handles the bytes of one connection that speaks a protocol other than RESP. Methods are called by one thread at a
+ * time, the connection's thread, and must not block. An exception closes the connection.
  */
 public interface ByteHandler {
 
     /**
-     * The client has sent something.
+     * Called when bytes have arrived from the client.
      *
-     * @param bytes valid only during the call: copy what is not complete yet
+     * @param bytes valid only during the call, so copy an incomplete message
      */
     void received(ByteBuffer bytes);
 
-    /** The client has read so much that {@link ByteConnection#isWritable} is true again. */
+    /** Called when the client has read enough for {@link ByteConnection#isWritable} to be true again. */
     default void writable() {}
 
-    /** The connection is closed, by either side. */
+    /** Called when either side has closed the connection. */
     default void closed() {}
 }

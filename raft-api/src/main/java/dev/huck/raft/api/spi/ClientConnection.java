@@ -15,7 +15,8 @@ public interface ClientConnection {
     String remote();
 
     /**
-     * The name that the client has given itself, as with {@code CLIENT SETNAME}. Connection's thread.
+     * The name that the client has set for its connection, as with {@code CLIENT SETNAME}. Call only on the
+     * connection's thread.
      *
      * @return the name; empty for none
      */
@@ -24,7 +25,8 @@ public interface ClientConnection {
     }
 
     /**
-     * The version of RESP that the client reads, or of the nearest equivalent. Connection's thread.
+     * The version of RESP that the client has negotiated, or the nearest equivalent. Call only on the connection's
+     * thread.
      *
      * @return 2 or 3
      */
@@ -33,7 +35,7 @@ public interface ClientConnection {
     }
 
     /**
-     * What there is to know of the client, for those who look for the cause of an error. Any thread.
+     * Describes the client for diagnostics. May be called from any thread.
      *
      * @return words of the form {@code name=value}, as {@code CLIENT INFO} shows them
      */
@@ -42,32 +44,32 @@ public interface ClientConnection {
     }
 
     /**
-     * Takes replies, in order. The engine writes from one thread at a time, with a happens-before relation between
-     * threads.
+     * The sink to which the engine writes replies, in order. The engine writes from one thread at a time, with a
+     * happens-before relation between threads.
      *
      * @return always the same sink
      */
     ReplySink replies();
 
     /**
-     * Sends everything written to {@link #replies} since the last flush. Called by the thread that wrote it; never
-     * blocks.
+     * Sends everything written to {@link #replies} since the last flush. Called by the thread that wrote the replies;
+     * never blocks.
      */
     void flush();
 
     /**
-     * Runs a task once everything that was flushed has left the process, and never if some of it is dropped. Called by the thread
-     * that has flushed. By default the task runs at once.
+     * Runs a task once all flushed replies have left the process. The task never runs if some of those replies are
+     * dropped. Called by the thread that flushed. By default the task runs at once.
      *
-     * @param task short; may be run by any thread
+     * @param task a short task, which may be run by any thread
      */
     default void whenSent(Runnable task) {
         task.run();
     }
 
     /**
-     * Whether the client reads its replies fast enough. While it does not, the engine answers no more of its commands than it
-     * has to, and goes on after {@link Session#writable}. Called by the thread that writes replies.
+     * Whether the client reads its replies fast enough. While it does not, the engine answers no more of the client's
+     * commands than necessary, and resumes after {@link Session#writable}. Called by the thread that writes replies.
      *
      * @return true by default
      */
@@ -76,22 +78,22 @@ public interface ClientConnection {
     }
 
     /**
-     * Pauses or resumes reading commands, for backpressure. Any thread.
+     * Pauses or resumes reading commands, for backpressure. May be called from any thread.
      *
      * @param reading whether to read
      */
     void setReading(boolean reading);
 
-    /** Closes the connection once all flushed replies are sent, or after a second. Any thread. */
+    /** Closes the connection once all flushed replies are sent, or after a second. May be called from any thread. */
     void close();
 
     /**
-     * Ends the RESP session once all flushed replies are sent, and hands the connection over. Bytes that the client has sent
-     * meanwhile go to the new handler.
+     * Ends the RESP session once all flushed replies are sent, and hands the connection over to a handler for another
+     * protocol. Bytes that the client has sent meanwhile go to the new handler.
      *
-     * @param opener takes the connection
+     * @param opener receives the connection and returns the new handler
      * @param client opens {@link ByteConnection#client}, which acts as the session's user; call it once at most
-     * @return false if the transport can't do that; then nothing has changed
+     * @return false if the transport does not support takeovers; then nothing has changed
      */
     default boolean takeOver(Function<ByteConnection, ByteHandler> opener, Supplier<Client> client) {
         return false;

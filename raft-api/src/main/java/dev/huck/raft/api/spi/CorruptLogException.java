@@ -11,7 +11,7 @@ public class CorruptLogException extends IOException {
     private final long through;
 
     /**
-     * Damage to one entry.
+     * Reports damage to one log entry.
      *
      * @param message names the file, the offset if there is one, the index and the damage
      * @param index index of the entry; 0 if unknown
@@ -21,7 +21,7 @@ public class CorruptLogException extends IOException {
     }
 
     /**
-     * Damage to consecutive entries.
+     * Reports damage to consecutive log entries.
      *
      * @param message names the file, the offset if there is one, the index and the damage
      * @param index index of the first entry; 0 if unknown
@@ -34,7 +34,7 @@ public class CorruptLogException extends IOException {
     }
 
     /**
-     * The damaged entry, or the first of several.
+     * The index of the damaged entry, or of the first of several.
      *
      * @return the index; 0 if unknown
      */
@@ -43,7 +43,7 @@ public class CorruptLogException extends IOException {
     }
 
     /**
-     * The last of several damaged entries in a row. Reading may continue after it.
+     * The index of the last of several consecutive damaged entries. Reading may continue after this index.
      *
      * @return the index, at least {@link #index}
      */

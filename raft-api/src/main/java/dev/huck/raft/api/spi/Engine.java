@@ -20,7 +20,7 @@ public interface Engine {
     /**
      * The name for {@link Options#engine}.
      *
-     * @return lower case
+     * @return the name, in lower case
      */
     String name();
 
@@ -32,9 +32,9 @@ public interface Engine {
      * Everything opened is closed again, and nothing on disk is damaged.
      *
      * @param options the options
-     * @param machine creates an empty machine
+     * @param machine creates an empty state machine
      * @return the running node
-     * @throws dev.huck.raft.api.HuckException if it can't start; the message says what to change
+     * @throws dev.huck.raft.api.HuckException if the node can't start; the message says what to change
      */
     Node open(Options options, Supplier<? extends Machine> machine);
 
@@ -49,8 +49,8 @@ public interface Engine {
     }
 
     /**
-     * Whether the other jars that this engine needs are there. If the options name no engine, one that lacks some is
-     * only chosen if all do.
+     * Whether all other jars that this engine needs are on the path. If the options name no engine, an incomplete
+     * engine is chosen only if every engine is incomplete.
      *
      * @return true by default
      */
@@ -63,8 +63,8 @@ public interface Engine {
      *
      * @param directory the node's directory
      * @return the open directory; the node can't be started until it is closed
-     * @throws HuckException.StartFailed if it is not a node's directory, can't be read, or is in use by a running node;
-     *     or if this engine does not support this
+     * @throws HuckException.StartFailed if the path is not a node's directory, can't be read, or is in use by a running
+     *     node; or if this engine does not support offline access
      */
     default NodeDirectory directory(Path directory) {
         throw new HuckException.StartFailed(

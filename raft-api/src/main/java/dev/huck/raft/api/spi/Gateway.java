@@ -5,31 +5,34 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Node;
 import java.util.function.Consumer;
 
-/** The engine, as provided to a {@link Transport}. Thread-safe; no method blocks. */
+/**
+ * The engine's interface towards a {@link Transport}, through which the transport delivers connections and frames.
+ * Thread-safe; no method blocks.
+ */
 public interface Gateway {
 
     /**
-     * A client has connected.
+     * Called when a client has connected.
      *
      * @param connection the client's connection
-     * @return the session that takes its commands
+     * @return the session that receives the client's commands
      */
     Session connected(ClientConnection connection);
 
     /**
-     * A frame has arrived from a peer.
+     * Called when a frame has arrived from a peer.
      *
      * @param frame the frame; the engine detects corruption
      */
     void received(byte[] frame);
 
     /**
-     * Like {@link #received(byte[])}, but also reports the sender's advertised address. The transport can then also try
-     * the host from which the frame came if that address can't be reached.
+     * Like {@link #received(byte[])}, but also reports the sender's advertised address. If that address becomes
+     * unreachable, the transport can then try the host from which the frame came.
      *
      * @param frame the frame; the engine detects corruption
-     * @param sender called with the sender's advertised host:port before this returns; not called if the frame does not
-     *     contain it or is for another node
+     * @param sender called with the sender's advertised host:port before this method returns; not called if the frame
+     *     does not contain that address or is for another node
      * @return false if the frame is for another node, so the sender has a wrong address for that node
      */
     default boolean received(byte[] frame, Consumer<String> sender) {
@@ -38,9 +41,9 @@ public interface Gateway {
     }
 
     /**
-     * An attempt to connect to a peer has failed, as it does when the peer's process has ended. Calling this is
-     * optional: the engine also notices that a peer is silent, but later. Do not call it for a connection that merely
-     * broke.
+     * Reports that an attempt to connect to a peer has failed, as happens when the peer's process has ended. Calling
+     * this method is optional: the engine also notices that a peer is silent, but later. Do not call it for a
+     * connection that merely broke.
      *
      * @param address the peer, as given to {@link Transport#send}
      */
@@ -56,8 +59,8 @@ public interface Gateway {
     }
 
     /**
-     * Opens a client of this node that acts for a connection of another {@link Protocol}. It may do what the user
-     * {@code default} may, until it sends {@code AUTH user password}.
+     * Opens an in-process client that acts for a connection of another {@link Protocol}. The client has the permissions
+     * of the user {@code default} until it sends {@code AUTH user password}.
      *
      * @param remote the address of the connection's client
      * @return the client; close it together with the connection
@@ -68,7 +71,7 @@ public interface Gateway {
     }
 
     /**
-     * The node, for connections of another {@link Protocol} that show its state.
+     * The node, for connections of another {@link Protocol} that show the node's status.
      *
      * @return the running node
      */
@@ -78,13 +81,13 @@ public interface Gateway {
     }
 
     /**
-     * Whether somebody may run a command, which is not run.
+     * Checks whether the given credentials permit a command, without running the command.
      *
      * @param remote the address of the connection's client
-     * @param user the name that was given; empty for none
-     * @param password the password that was given; empty for none
+     * @param user the user name that the client gave; empty for none
+     * @param password the password that the client gave; empty for none
      * @param command the command
-     * @return true by default, as for a node that asks nobody for a password
+     * @return true if the command is permitted; true by default, as on a node without passwords
      */
     default boolean may(String remote, String user, String password, Command command) {
         return true;

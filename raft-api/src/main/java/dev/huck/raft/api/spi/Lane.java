@@ -1,7 +1,7 @@
 package dev.huck.raft.api.spi;
 
 /**
- * The priority of a frame to a peer, highest first. A full lane must not delay the ones declared before it.
+ * The priority of a frame to a peer, highest first. A full lane must not delay the lanes of higher priority.
  *
  * <p>Each lane's queue is bounded in bytes, so that an unresponsive peer costs little memory. Frames that do not fit
  * are dropped, but an empty lane takes a frame of any length. The engine sends up to about 8 MiB of entries to a peer
@@ -9,10 +9,10 @@ package dev.huck.raft.api.spi;
  * resent.
  */
 public enum Lane {
-    /** Votes, heartbeats, responses: small and urgent. */
+    /** The lane for votes, heartbeats and responses, which are small and urgent. */
     CONTROL,
-    /** Log entries. */
+    /** The lane for log entries. */
     APPEND,
-    /** Snapshot chunks. */
+    /** The lane for snapshot chunks. */
     SNAPSHOT
 }

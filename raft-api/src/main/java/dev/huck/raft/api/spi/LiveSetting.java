@@ -1,31 +1,32 @@
 package dev.huck.raft.api.spi;
 
 /**
- * A setting of the process that can change while it runs, for {@code CONFIG GET} and {@code CONFIG SET}. Found by
- * {@link java.util.ServiceLoader}, or given by the {@link Transport}. Thread-safe.
+ * A setting of the process that can be changed at run time, for {@code CONFIG GET} and {@code CONFIG SET}. Found by
+ * {@link java.util.ServiceLoader}, or provided by the {@link Transport}. Thread-safe.
  */
 public interface LiveSetting {
 
     /**
-     * Its name, as in Redis's configuration file if it exists there.
+     * The setting's name, which is the name in Redis's configuration file if Redis has this setting.
      *
-     * @return lower case
+     * @return the name, in lower case
      */
     String name();
 
     /**
-     * The value that is in force.
+     * The setting's current value.
      *
-     * @return as text
+     * @return the value as text
      */
     String value();
 
     /**
-     * Checks a new value. Several settings may be changed at once, and none is if one is refused.
+     * Validates a new value without applying it. One command may change several settings, and changes none of them if
+     * one value is invalid.
      *
-     * @param text from a client
-     * @return puts it in force; does not fail
-     * @throws IllegalArgumentException if it is invalid; the message says what is allowed
+     * @param text the new value, as a client sent it
+     * @return an action that applies the value and does not fail
+     * @throws IllegalArgumentException if the value is invalid; the message says what is allowed
      */
     Runnable change(String text);
 }

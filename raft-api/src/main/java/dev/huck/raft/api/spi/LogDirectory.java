@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Helps log stores to create, sync and lock their directories: a directory survives a power failure and can be used by
- * only one store at a time.
+ * Helps log stores to create, sync and lock their directories, so that a directory survives a power failure and is used
+ * by only one store at a time.
  *
  * <p><b>Threading.</b> Thread-safe. Interrupts cause no failure and hide no error; the thread's interrupt status is
  * kept.
@@ -32,9 +32,9 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Creates a directory and its missing parents. Each is made durable before the next one inside it is created.
+     * Creates a directory and its missing parents. Each directory is made durable before its child is created.
      *
-     * @param directory may exist
+     * @param directory the directory, which may already exist
      * @return the directory's real path
      * @throws IOException if it can't be created or synced
      */
@@ -43,10 +43,10 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Like {@link #make(Path)}, for a directory whose parents are not ours: they may be unreadable for this user or
-     * belong to another file system.
+     * Like {@link #make(Path)}, for a directory whose parents do not belong to the node: they may be unreadable for
+     * this user or belong to another file system.
      *
-     * @param directory may exist
+     * @param directory the directory, which may already exist
      * @param attributes the attributes of created directories
      * @return the directory's real path
      * @throws IOException if it can't be created or synced
@@ -62,18 +62,19 @@ public final class LogDirectory implements AutoCloseable {
                 attributes);
     }
 
-    /** The same, with a given sync operation. */
+    /** Creates a directory and its missing parents with the given sync operation, which tests replace. */
     static Path make(Path directory, Sync sync, FileAttribute<?>... attributes) throws IOException {
         makeBelow(directory.toAbsolutePath(), sync, attributes);
         return directory.toRealPath();
     }
 
-    /** Makes the names in a directory durable. */
+    /** Syncs a directory, so that its entries are durable. */
     interface Sync {
         void sync(Path directory) throws IOException;
     }
 
-    // An empty directory may have been created by a process that died before it synced the name.
+    // Also syncs the parent of an existing empty directory, because the process that created the directory may have
+    // died before that sync.
     private static void makeBelow(Path directory, Sync sync, FileAttribute<?>... attributes) throws IOException {
         Path parent = directory.getParent();
         if (parent == null || (Files.isDirectory(directory) && (!isEmpty(directory) || isMounted(directory, parent)))) {
@@ -98,7 +99,7 @@ public final class LogDirectory implements AutoCloseable {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.findAny().isEmpty();
         } catch (AccessDeniedException e) {
-            return false; // not one of ours
+            return false; // unreadable, so the node did not create it
         }
     }
 
@@ -106,7 +107,7 @@ public final class LogDirectory implements AutoCloseable {
      * Checks the permissions of files before they are opened. Libraries report a missing permission late and without
      * the file's name.
      *
-     * @param directory the directory that contains them
+     * @param directory the directory that contains the files
      * @param names the files' names; missing files are skipped
      * @throws IOException if a file can't be read and written; the message names it and says what to change
      */
@@ -151,7 +152,7 @@ public final class LogDirectory implements AutoCloseable {
      *
      * @param directory the directory's {@linkplain #make real path}
      * @return the lock; the store must close it
-     * @throws IOException if this or another process has it open; the message says so
+     * @throws IOException if this or another process has locked the directory; the message says which
      */
     public static LogDirectory lock(Path directory) throws IOException {
         Path file = directory.resolve(LOCK);
@@ -183,7 +184,7 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /**
-     * Makes the names in a directory durable, so that they survive a power failure.
+     * Syncs a directory, so that its entries survive a power failure.
      *
      * @param directory the directory
      * @throws IOException if syncing fails; never retry
@@ -192,14 +193,15 @@ public final class LogDirectory implements AutoCloseable {
         sync(directory, channel -> channel.force(true));
     }
 
-    /** The same, with a given sync operation. */
+    /** Syncs a directory with the given operation, which tests replace. */
     static void sync(Path directory, Force force) throws IOException {
         boolean interrupted = Thread.interrupted();
         FileChannel channel = open(directory);
         try {
             while (true) {
-                // An interrupt closes the channel and may hide an I/O error. The system reports an error once to each
-                // channel that was open at the time, so a second one is opened beforehand and synced next.
+                // An interrupt closes the channel and may hide an I/O error. The operating system reports an error once
+                // to each channel that was open at the time, so a second channel is opened beforehand and synced after
+                // an interrupt.
                 FileChannel next = open(directory);
                 try {
                     force.force(channel);

@@ -12,7 +12,7 @@ public record LogPosition(long index, long term) {
     /** The position before the first entry of a log that was never compacted. */
     public static final LogPosition START = new LogPosition(0, 0);
 
-    /** Checks the range. */
+    /** Rejects a negative index or term. */
     public LogPosition {
         if (index < 0 || term < 0) {
             throw new IllegalArgumentException("negative index " + index + " or term " + term);
@@ -20,11 +20,11 @@ public record LogPosition(long index, long term) {
     }
 
     /**
-     * Checks that entries can be {@linkplain LogStore#append appended} to a log that ends here.
+     * Checks that entries can be {@linkplain LogStore#append appended} to a log that ends at this position.
      *
      * @param entries the entries to append
-     * @throws IllegalArgumentException if there are none, the first does not follow this position, or another does not
-     *     follow its predecessor
+     * @throws IllegalArgumentException if the list is empty, its first entry does not follow this position, or another
+     *     entry does not follow its predecessor
      */
     public void checkFollowedBy(List<LogEntry> entries) {
         if (entries.isEmpty()) {

@@ -11,7 +11,7 @@ public interface LogStoreProvider {
     /**
      * The name for {@link dev.huck.raft.api.Options#backend}.
      *
-     * @return lower case
+     * @return the name, in lower case
      */
     String name();
 
@@ -23,7 +23,8 @@ public interface LogStoreProvider {
     boolean isDurable();
 
     /**
-     * Whether a directory contains a store of this type. An existing store takes precedence over the option.
+     * Whether a directory contains a store of this type. An existing store takes precedence over the store named in the
+     * options.
      *
      * @param directory may not exist
      * @return true if {@link #open} would find a log there
@@ -37,16 +38,16 @@ public interface LogStoreProvider {
      * Nothing on disk is damaged, and nothing is left open or locked.
      *
      * @param directory the store's own directory; created if missing
-     * @param durability the level at which the engine will use it
+     * @param durability the level at which the engine will use the store
      * @return the open store
      * @throws CorruptLogException if synced records are damaged so that an end of the log is unknown; see
      *     {@link LogStore}
-     * @throws IOException if it can't be opened, or another process has it open; the message says so
+     * @throws IOException if the store can't be opened, or another process has it open; the message says which
      */
     LogStore open(Path directory, Durability durability) throws IOException;
 
     /**
-     * Looks for damage that {@link #open} would repair silently, such as to an index.
+     * Checks for damage that {@link #open} would repair silently, such as damage to an index file.
      *
      * @param directory the store's directory; it must not be open
      * @return a description of the damage; empty if there is none

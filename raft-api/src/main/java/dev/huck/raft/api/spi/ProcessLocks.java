@@ -7,18 +7,19 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tracks which files this process has locked. On most systems a file lock belongs to the process and is released as
- * soon as the process closes <em>any</em> channel on that file, even one that was only opened to find it locked, or one
- * closed by the garbage collector. So ask here before you lock a file, and do not open one that is taken.
+ * soon as the process closes <em>any</em> channel on that file, even a channel that was only opened to test the lock,
+ * or one closed by the garbage collector. So reserve a file in this class before you lock it, and do not open a file
+ * that is already reserved.
  *
- * <p>This works for the whole process, even if several class loaders have loaded this class: the names are stored in
- * the system properties, which they all share.
+ * <p>Reservations apply to the whole process, even if several class loaders have loaded this class: the file names are
+ * stored in the system properties, which all class loaders share.
  *
  * <p>Thread-safe.
  */
 public final class ProcessLocks {
     private static final String PREFIX = "dev.huck.locked:";
 
-    /** Never closed. */
+    /** Channels that stay open until the process ends. */
     private static final Set<FileChannel> KEPT = ConcurrentHashMap.newKeySet();
 
     private ProcessLocks() {}
@@ -27,7 +28,7 @@ public final class ProcessLocks {
      * Reserves a file before it is locked.
      *
      * @param file the file's real path
-     * @return false if it is already taken; then it must not be opened
+     * @return false if the file is already reserved; then it must not be opened
      */
     public static boolean take(Path file) {
         return System.getProperties().putIfAbsent(PREFIX + file, "yes") == null;

@@ -6,43 +6,46 @@ import java.nio.ByteBuffer;
  * Another protocol that clients may speak on a node's port, beside RESP. Found with {@link java.util.ServiceLoader}: put its
  * module on the path.
  *
- * <p>A client whose first bytes no protocol recognises speaks RESP. A new connection is assigned once and never changes its
- * protocol, except that a RESP command may {@linkplain dev.huck.raft.api.Applier#takeOver take it over}.
+ * <p>If no protocol recognises a client's first bytes, the client is treated as a RESP client. A new connection is
+ * assigned once and never changes its protocol, except that a RESP command may
+ * {@linkplain dev.huck.raft.api.Applier#takeOver take it over}.
  */
 public interface Protocol {
 
     /** Whether a client speaks a protocol. */
     enum Match {
-        /** It does. */
+        /** The client speaks this protocol. */
         YES,
-        /** It does not. */
+        /** The client does not speak this protocol. */
         NO,
-        /** More bytes are needed to tell. */
+        /** More bytes are needed to decide. */
         UNDECIDED
     }
 
     /**
-     * The name for logs.
+     * The protocol's name, for logs.
      *
      * @return such as {@code http}
      */
     String name();
 
     /**
-     * Whether a client that begins like this speaks the protocol.
+     * Decides from a client's first bytes whether the client speaks this protocol.
      *
-     * <p><b>Threading.</b> One of the transport's threads, which serves other clients too: must not block.
+     * <p><b>Threading.</b> Called on one of the transport's threads, which serves other clients too, so the method must
+     * not block.
      *
      * @param start the bytes received so far, at least one and at most 4 KiB; not modified
-     * @return {@code UNDECIDED} only if it may still be this protocol: until then the client gets no answer
+     * @return {@code UNDECIDED} only if the bytes may still belong to this protocol, because the client gets no answer
+     *     until the protocol is decided
      */
     Match match(ByteBuffer start);
 
     /**
-     * A client that speaks the protocol has connected.
+     * Called when a client that speaks this protocol has connected.
      *
      * @param connection the client's connection
-     * @return takes what the client sends, beginning with the first byte
+     * @return the handler for the client's bytes, beginning with the first byte
      */
     ByteHandler connected(ByteConnection connection);
 }

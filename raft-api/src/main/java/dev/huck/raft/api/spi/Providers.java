@@ -55,8 +55,8 @@ public final class Providers {
     }
 
     /**
-     * Returns the engine for a directory: the named one, else the one whose node is in it, else the preferred one of
-     * those that are {@linkplain Engine#isComplete complete}.
+     * Returns the engine for a directory: the engine with the given name, else the engine whose data is in the
+     * directory, else the preferred {@linkplain Engine#isComplete complete} engine.
      *
      * @param wanted the name; may be empty
      * @param directory the node's directory; may not exist
@@ -79,8 +79,8 @@ public final class Providers {
     }
 
     /**
-     * Chooses a provider if none is named: Huck's default, else the only one, else the first by name, with a warning.
-     * So an additional provider on the path never prevents a program from starting.
+     * Chooses a provider if none is named: Huck's default, else the only provider, else the first by name, with a
+     * warning. So an additional provider on the path never prevents a program from starting.
      *
      * @param service the service interface
      * @param name returns a provider's name

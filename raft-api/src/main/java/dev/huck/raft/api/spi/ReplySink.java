@@ -2,12 +2,12 @@ package dev.huck.raft.api.spi;
 
 import dev.huck.raft.api.Reply;
 
-/** A {@link Reply} that can discard what was written of the current reply. */
+/** A {@link Reply} that can discard the part of the current reply that has already been written. */
 public interface ReplySink extends Reply {
 
     /**
-     * Writes an error of the machine, as opposed to a refusal by the node. Protocols with only one type of error treat
-     * both the same.
+     * Writes an error of the state machine, as opposed to a refusal by the node. Protocols with only one type of error
+     * treat both the same.
      *
      * @param message as for {@link #error}
      */
@@ -30,17 +30,17 @@ public interface ReplySink extends Reply {
     void rewind(int mark);
 
     /**
-     * Whether the last reply, or a part of it, was left out for lack of memory.
+     * Whether the last reply, or a part of it, was omitted for lack of memory.
      *
-     * @return false if the client gets it as it was written
+     * @return false if the client gets the reply as it was written
      */
     default boolean isLastCut() {
         return false;
     }
 
     /**
-     * The header of a message that is no reply to a command, such as one of a channel that the client subscribes to; an array
-     * in RESP2.
+     * Writes the header of a push message, which is not a reply to a command, such as a pub/sub message; an array in
+     * RESP2.
      *
      * @param size number of elements that follow
      */

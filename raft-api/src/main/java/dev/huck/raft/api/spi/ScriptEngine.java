@@ -9,57 +9,58 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs clients' scripts as parts of replicated writes. What a script does depends only on its text, on what it is given, and on
- * the replies to its commands: every node gets the same. A script sees nothing of earlier ones.
+ * Runs clients' scripts as parts of replicated writes. A script's behaviour depends only on its source, its inputs and
+ * the replies to its commands, so every node gets the same result. No state carries over from one script run to the
+ * next.
  *
  * <p><b>Threading.</b> One call at a time.
  */
 public interface ScriptEngine extends AutoCloseable {
 
     /**
-     * A script's text.
+     * The source code of a script or function library.
      *
-     * @param name what errors call it; the same text always has the same name
-     * @param source its text
+     * @param name the script's name in error messages; the same source always has the same name
+     * @param source the source code
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Script(String name, byte[] source) {}
 
-    /** What one run of a script is given, and what it can do. */
+    /** The inputs of one script run, and the script's access to commands. */
     interface Run {
         /**
-         * The keys that the client has named.
+         * The keys that the client has declared for the script.
          *
-         * @return the script may change the list's copy, not the list
+         * @return the keys; the script may modify a copy of the list, but not the list itself
          */
         List<byte[]> keys();
 
         /**
-         * The other arguments.
+         * The script's arguments other than its keys.
          *
-         * @return in order
+         * @return the arguments, in order
          */
         List<byte[]> arguments();
 
         /**
-         * Where its random numbers come from.
+         * The source of the script's random numbers.
          *
-         * @return the same on every node
+         * @return a generator that yields the same numbers on every node
          */
         RandomGenerator random();
 
         /**
-         * Runs a command of the script.
+         * Runs a command on behalf of the script.
          *
          * @param command the command
-         * @param reply takes its reply
-         * @throws CommandException if it fails; then its reply is discarded
+         * @param reply receives the command's reply
+         * @throws CommandException if the command fails; then its partial reply is discarded
          * @throws IOException as {@link dev.huck.raft.api.WriteHandler#run}
          */
         void call(Command command, Reply reply) throws IOException;
 
         /**
-         * Whether the script's caller has the right to run a command.
+         * Whether the script's caller has permission to run a command.
          *
          * @param command the command; it is not run
          * @return true by default
@@ -70,10 +71,10 @@ public interface ScriptEngine extends AutoCloseable {
         }
 
         /**
-         * How many bytes of strings the heap has room for now, in one command or in the script's reply. Asked only for more than a
-         * megabyte.
+         * The maximum total size of the strings in one command or in the script's reply, in bytes, given the available
+         * heap. Called only for sizes above a megabyte.
          *
-         * @return the same on every node; by default, the engine's own limit holds
+         * @return a limit that is the same on every node; by default, only the script engine's own limit applies
          */
         default long longest() {
             return Long.MAX_VALUE;
@@ -81,59 +82,59 @@ public interface ScriptEngine extends AutoCloseable {
     }
 
     /**
-     * A function of a library.
+     * A function that a script library registers.
      *
-     * @param name by which clients call it
+     * @param name the name by which clients call the function
      * @param description null for none
      * @param flags such as {@code no-writes}
      */
     record Function(String name, @Nullable String description, List<String> flags) {}
 
     /**
-     * Checks whether a text is a script.
+     * Checks a script's syntax without running the script.
      *
-     * @param script the text
-     * @throws CommandException if it is not, with the place of the error
+     * @param script the script
+     * @throws CommandException if the source is invalid, with the position of the error
      */
     void check(Script script);
 
     /**
-     * Runs a script and replies what it returns.
+     * Runs a script and writes its return value as the reply.
      *
-     * <p><b>On failure.</b> What its commands have done stays. A script that takes too many steps or too much memory ends at the
-     * same place on every node.
+     * <p><b>On failure.</b> The effects of the commands that the script has already run are not undone. A script that
+     * takes too many steps or too much memory is stopped at the same point on every node.
      *
      * @param script the script
-     * @param run what it is given
-     * @param reply takes one reply, which may be an error
-     * @throws CommandException if it is no script, fails, or is stopped
+     * @param run the script's inputs
+     * @param reply receives one reply, which may be an error
+     * @throws CommandException if the script is invalid, fails, or is stopped
      * @throws IOException as {@link Run#call}
      */
     void run(Script script, Run run, Reply reply) throws IOException;
 
     /**
-     * Finds out which functions a text registers.
+     * Lists the functions that a library registers.
      *
-     * @param library the text
+     * @param library the library's source
      * @return the functions, in order
-     * @throws CommandException if it is no library, or fails
+     * @throws CommandException if the source is not a valid library, or fails
      */
     List<Function> functions(Script library);
 
     /**
-     * Calls a function of a library, as {@link #run} runs a script. The library begins anew each time, so what it has kept in
-     * variables is gone: it would not be the same on a node that was started later.
+     * Calls a function of a library, as {@link #run} runs a script. The library is initialized again for each call, so
+     * its variables do not persist: their values would differ on a node that was started later.
      *
-     * @param library has the function
-     * @param function its name
-     * @param run what it is given
-     * @param reply takes one reply, which may be an error
-     * @throws CommandException if it fails, or is stopped
+     * @param library the library that contains the function
+     * @param function the function's name
+     * @param run the function's inputs
+     * @param reply receives one reply, which may be an error
+     * @throws CommandException if the function fails, or is stopped
      * @throws IOException as {@link Run#call}
      */
     void call(Script library, String function, Run run, Reply reply) throws IOException;
 
-    /** Frees everything. */
+    /** Frees the script engine's resources. */
     @Override
     void close();
 }

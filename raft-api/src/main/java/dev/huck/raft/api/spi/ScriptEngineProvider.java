@@ -2,7 +2,7 @@ package dev.huck.raft.api.spi;
 
 import java.io.IOException;
 
-/** Opens script engines of one kind. Found with {@link java.util.ServiceLoader}. */
+/** Opens script engines for one language. Found with {@link java.util.ServiceLoader}. */
 public interface ScriptEngineProvider {
 
     /**
@@ -13,11 +13,11 @@ public interface ScriptEngineProvider {
     String language();
 
     /**
-     * Opens an engine for one machine. What it takes outside of the heap is freed when it is closed, or some time after the
-     * machine has been dropped.
+     * Opens a script engine for one state machine. The engine's off-heap memory is freed when the engine is closed, or
+     * some time after the state machine has become unreachable.
      *
      * @return the engine
-     * @throws IOException if there is none for this system, or its files can't be used; the message says why
+     * @throws IOException if no engine is available for this platform, or its files can't be used; the message says why
      */
     ScriptEngine open() throws IOException;
 }

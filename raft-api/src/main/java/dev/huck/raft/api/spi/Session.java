@@ -5,8 +5,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine's side of a client connection: takes its commands in order. Methods are called by one thread at a time,
- * the connection's; none blocks.
+ * The engine's side of a client connection, which receives the client's commands in order. It is unrelated to
+ * exactly-once sessions. Methods are called by one thread at a time, the connection's thread; none blocks.
  */
 public interface Session {
 
@@ -18,14 +18,14 @@ public interface Session {
     void submit(Command command);
 
     /**
-     * Submits a reply of the transport itself, which keeps its place in the order of replies.
+     * Submits a reply that the transport produces itself, so that the reply is sent in order with the engine's replies.
      *
-     * @param respond writes exactly one reply; runs on this thread or on the engine's
+     * @param respond writes exactly one reply; runs on the calling thread or on the engine's thread
      */
     void reply(Consumer<ReplySink> respond);
 
     /**
-     * Whether the engine or the machine has such a command. For transports that handle some commands specially.
+     * Whether the engine or the state machine has such a command. For transports that handle some commands specially.
      *
      * @param command the command; it is not executed
      * @return false if {@link #submit} would reject it as unknown
@@ -35,7 +35,8 @@ public interface Session {
     }
 
     /**
-     * Whether a command may change data or reach other clients. For transports that hold such commands up for a while.
+     * Whether a command may change data or send messages to other clients. For transports that delay such commands, as
+     * {@code CLIENT PAUSE WRITE} does.
      *
      * @param command the command; it is not executed
      * @return true by default
@@ -45,8 +46,9 @@ public interface Session {
     }
 
     /**
-     * Whether a command of the engine has the flag {@code while_full}. For transports that let administrators in while there are
-     * too many clients, so that they can find out why and make room. Their rights are checked as always.
+     * Whether a command of the engine has the flag {@code while_full}. For transports that admit administrators beyond
+     * the connection limit, so that they can diagnose the overload and close connections. Their permissions are checked
+     * as usual.
      *
      * @param command the command; it is not executed
      * @return false by default
@@ -56,13 +58,13 @@ public interface Session {
     }
 
     /**
-     * The client says who it is, as with {@code AUTH}. Counts from the next command on. If the engine slows down those who
-     * guess passwords, it pauses reading, and what the transport replies next waits.
+     * Authenticates the client, as {@code AUTH} does. The login applies from the next command on. If the engine
+     * throttles failed logins, it pauses reading and delays the transport's next reply.
      *
-     * @param user the user; null if there was only a password
+     * @param user the user; null if the client sent only a password
      * @param password the password; never logged
-     * @return null if the client is that user now; else the error. By default there are no passwords: the user
-     *     {@code default} is accepted with any
+     * @return null if the client is now logged in as that user; else the error message. By default there are no
+     *     passwords: the user {@code default} is accepted with any password
      */
     default @Nullable String login(@Nullable String user, byte[] password) {
         if (user == null) {
@@ -73,36 +75,37 @@ public interface Session {
     }
 
     /**
-     * Whether the client may send commands. Until then, a transport takes only short ones.
+     * Whether the client is authenticated and may send commands. Before that, a transport accepts only short commands.
      *
-     * @return false if it has to log in first; true by default
+     * @return false if the client has to log in first; true by default
      */
     default boolean isLoggedIn() {
         return true;
     }
 
     /**
-     * The client's user.
+     * The name of the client's user.
      *
-     * @return {@code default} until it has logged in as another one
+     * @return {@code default} until the client has logged in as another user
      */
     default String user() {
         return "default";
     }
 
     /**
-     * Why the client may not use a command that the transport answers itself. The engine knows such commands from
-     * {@link Transport#commands}, and lets everybody use those with the flag {@code no_auth}.
+     * Checks whether the client is permitted to use a command that the transport answers itself. The engine knows such
+     * commands from {@link Transport#commands}, and permits those with the flag {@code no_auth} to every client.
      *
      * @param command the command, which is valid
-     * @return the error; null if it may, as everybody by default
+     * @return the error message; null if the command is permitted, which is the default
      */
     default @Nullable String refusal(Command command) {
         return null;
     }
 
     /**
-     * Whether the client waits for the reply to a command. It is not idle then, however long that takes. Any thread.
+     * Whether the client is waiting for the reply to a command. Such a client does not count as idle, however long the
+     * reply takes. May be called from any thread.
      *
      * @return false by default
      */
@@ -111,7 +114,7 @@ public interface Session {
     }
 
     /**
-     * Whether a command of the client waits for those of others. Any thread.
+     * Whether the client is blocked in a blocking command. May be called from any thread.
      *
      * @return false by default
      */
@@ -120,18 +123,18 @@ public interface Session {
     }
 
     /**
-     * Lets another client's command wait no longer for others, in the order of this client's commands. The reply is 1, or 0 if
-     * it does not wait.
+     * Unblocks another client, as {@code CLIENT UNBLOCK} does, in order with this client's commands. The reply is 1, or
+     * 0 if the other client is not blocked.
      *
      * @param other the other client's session
-     * @param withError whether that command is answered with an error, and not as if its time had run out
+     * @param withError whether the blocked command is answered with an error, rather than as if its timeout had expired
      */
     default void unblock(Session other, boolean withError) {
         reply(sink -> sink.integer(0));
     }
 
     /**
-     * Whether the connection gets more than replies, such as messages of channels.
+     * Whether the connection receives messages besides replies, such as pub/sub messages.
      *
      * @return false by default
      */
@@ -140,8 +143,8 @@ public interface Session {
     }
 
     /**
-     * Whether a command that the transport would answer itself has to be submitted all the same, because the client's commands
-     * are being collected for a transaction.
+     * Whether a command that the transport would answer itself must be submitted instead, because the client's commands
+     * are being queued for a transaction.
      *
      * @param command the command; it is not executed
      * @return false by default
@@ -153,7 +156,7 @@ public interface Session {
     /**
      * Chooses the database for the client's later commands.
      *
-     * @param database its number
+     * @param database the database's number
      * @return false if there is no such database; by default there is only 0
      */
     default boolean select(int database) {
@@ -161,18 +164,18 @@ public interface Session {
     }
 
     /**
-     * The database that the client has chosen. Any thread.
+     * The database that the client has chosen. May be called from any thread.
      *
-     * @return its number
+     * @return the database's number
      */
     default int database() {
         return 0;
     }
 
     /**
-     * An error is being sent to the client, for statistics. Called by the thread that flushes replies.
+     * Reports, for statistics, that an error is being sent to the client. Called by the thread that flushes replies.
      *
-     * @param code its first word, such as {@code WRONGTYPE}
+     * @param code the error's first word, such as {@code WRONGTYPE}
      */
     default void sentError(String code) {}
 
@@ -182,15 +185,16 @@ public interface Session {
     /** Ends a batch: commands submitted since the last flush may be processed together. Called once per socket read. */
     void flush();
 
-    /** The client has read so much that {@link ClientConnection#isWritable} is true again. */
+    /** Called when the client has read enough for {@link ClientConnection#isWritable} to be true again. */
     default void writable() {}
 
     /**
-     * The client sends no more commands, but may still read replies. A command that waits for other clients no longer waits
-     * for this one, as nobody can tell whether it is still there; the engine then closes the connection.
+     * Called when the client has half-closed the connection: it sends no more commands, but may still read replies. A
+     * blocked command of this client is cancelled, because a half-closed client can't be distinguished from a client
+     * that has gone; the engine then closes the connection.
      */
     default void inputEnded() {}
 
-    /** The client has disconnected. Commands already submitted may still take effect. */
+    /** Called when the client has disconnected. Commands already submitted may still take effect. */
     void closed();
 }

@@ -9,13 +9,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Transmits frames between peers and serves clients, on the same port. It knows nothing about consensus: frames are
- * opaque, and it may lose, repeat and reorder them.
+ * Transmits frames between peers and serves clients, on the same port. A transport knows nothing about consensus:
+ * frames are opaque, and the transport may lose, repeat and reorder them.
  */
 public interface Transport extends AutoCloseable {
 
     /**
-     * The address on which it listens. It is also the node's advertised address and default id, unless
+     * The address on which the transport listens. It is also the node's advertised address and default id, unless
      * {@link dev.huck.raft.api.Options#advertise} is set.
      *
      * @return host:port, with the host as given in the options and the actual port
@@ -39,13 +39,13 @@ public interface Transport extends AutoCloseable {
      * see {@link Lane}.
      *
      * <p><b>Ordering.</b> Not guaranteed, but frames of one lane usually arrive in order while a connection lasts.
-     * <b>Threading.</b> Any thread; never blocks. <b>On failure.</b> The frame is dropped if the peer can't be reached,
-     * the lane's queue is full, or the transport is closed. Reconnection attempts back off to at most a second and are
-     * logged once per outage.
+     * <b>Threading.</b> May be called from any thread; never blocks. <b>On failure.</b> The frame is dropped if the
+     * peer can't be reached, the lane's queue is full, or the transport is closed. Reconnection attempts back off to at
+     * most a second and are logged once per outage.
      *
      * @param address host:port of the peer
      * @param lane the frame's lane
-     * @param frame the frame; must not be changed any more
+     * @param frame the frame, which must not be modified afterwards
      */
     void send(String address, Lane lane, byte[] frame);
 
@@ -67,11 +67,11 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Resolves an address. A host name may have several addresses with a different node at each, while {@link #send}
-     * reaches only one of them.
+     * Resolves a host name to all its addresses. A host name may have several addresses with a different node at each,
+     * while {@link #send} reaches only one of them.
      *
-     * <p><b>Threading.</b> Any thread; never blocks. <b>On failure.</b> The list is empty if the name can't be resolved
-     * (yet).
+     * <p><b>Threading.</b> May be called from any thread; never blocks. <b>On failure.</b> The list is empty if the
+     * name can't be resolved (yet).
      *
      * @param address host:port
      * @return completed with addresses for {@link #send}, each for a single node
@@ -83,12 +83,12 @@ public interface Transport extends AutoCloseable {
     /**
      * The commands that the transport handles itself, such as {@code HELLO}, for {@code COMMAND}.
      *
-     * @return their descriptions
+     * @return the commands' descriptions
      */
     Collection<CommandSpec> commands();
 
     /**
-     * What of its settings can change while it runs, for {@code CONFIG}.
+     * The transport's settings that can be changed at run time, for {@code CONFIG}.
      *
      * @return none by default
      */
@@ -97,22 +97,22 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Tells clients that want to know of such things that another node leads, or that this one will stop. They connect there
-     * while their commands go on.
+     * Asks the clients that have enabled maintenance notifications to move to another node, because that node leads or
+     * this node will stop. Such clients connect to the other node while their pending commands complete.
      *
-     * <p><b>Threading.</b> Any thread; never blocks.
+     * <p><b>Threading.</b> May be called from any thread; never blocks.
      *
      * @param address host:port of the other node
-     * @param within how soon they should have left
-     * @return completed when they have, or that time has passed
+     * @param within the time within which the clients should have disconnected
+     * @return completed when the clients have disconnected, or that time has passed
      */
     default CompletionStage<Void> moveClients(String address, Duration within) {
         return CompletableFuture.completedFuture(null);
     }
 
     /**
-     * Closes the connections of clients once everything that they have sent is answered, so that they look for the leader
-     * again. Those that {@linkplain Session#listens listen} stay.
+     * Closes each client's connection once all its commands are answered, so that the clients search for the leader
+     * again. Connections that {@linkplain Session#listens receive pushed messages} stay open.
      */
     default void leaveClients() {}
 

@@ -9,12 +9,12 @@ public interface TransportProvider {
     /**
      * The name for {@link Options#transport}.
      *
-     * @return lower case
+     * @return the name, in lower case
      */
     String name();
 
     /**
-     * Binds the port.
+     * Creates a transport and binds its port.
      *
      * @param options address and limits
      * @return the transport, not yet {@linkplain Transport#start started}

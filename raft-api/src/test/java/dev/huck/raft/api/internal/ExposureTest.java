@@ -31,7 +31,7 @@ class ExposureTest {
         refused(Options.builder().password("p").peerSecret("s").peerSecretBefore("none"), PEERS);
     }
 
-    /** Anybody can get a certificate of the authorities that Java trusts. */
+    /** Anybody can get a certificate from the authorities that Java trusts by default. */
     @Test
     void certificatesCountWithAnAuthorityOfOnesOwn() {
         Options.Builder certified =

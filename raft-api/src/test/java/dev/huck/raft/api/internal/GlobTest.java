@@ -113,7 +113,7 @@ class GlobTest {
         assertEquals("", prefix("*1"));
     }
 
-    /** Each construct by its definition, trying everything. */
+    /** A reference matcher that implements each construct by its definition, with full backtracking. */
     private static boolean reference(String pattern, String text) {
         if (pattern.isEmpty()) {
             return text.isEmpty();

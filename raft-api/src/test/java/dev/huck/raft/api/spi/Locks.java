@@ -9,17 +9,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The system's locks of files, and classes that are there twice. */
+/** Test helpers that count the operating system's file locks, and load a class a second time. */
 final class Locks {
     static final Path SYSTEMS = Path.of("/proc/locks");
 
     private Locks() {}
 
-    /** How many locks there are on a file, whoever has them. */
+    /** Counts the locks on a file, whichever process holds them. */
     static long on(Path file) throws IOException {
         String inode = ":" + Files.getAttribute(file, "unix:ino") + " ";
         try (Stream<String> locks = Files.lines(SYSTEMS)) {
-            // If another process takes a lock between two reads of the list, a line comes again under a new number.
+            // If another process takes a lock while the list is being read, a line may appear twice with different
+            // numbers.
             return locks.filter(lock -> lock.contains(inode))
                     .map(lock -> lock.substring(lock.indexOf(':')))
                     .distinct()
@@ -27,7 +28,7 @@ final class Locks {
         }
     }
 
-    /** Has the collector close the channels on files that nobody knows any more, which takes it some time. */
+    /** Runs the garbage collector repeatedly, so that it closes unreachable file channels. */
     static void collect() throws InterruptedException {
         for (int i = 0; i < 10; i++) {
             System.gc();
@@ -35,8 +36,8 @@ final class Locks {
         }
     }
 
-    /** The same class with all that it needs, by a loader of its own. */
-    @SuppressWarnings({"resource", "ClassLoader"}) // as long as the test runs
+    /** Loads a class and its dependencies again in a separate class loader. */
+    @SuppressWarnings({"resource", "ClassLoader"}) // the loader stays open while the test runs
     static Class<?> again(Class<?> type, Class<?>... needed) throws ReflectiveOperationException {
         List<URL> places = new ArrayList<>();
         places.add(place(type));

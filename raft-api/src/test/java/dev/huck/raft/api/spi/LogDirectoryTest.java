@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Names that survive a power cut. */
+/** Tests the durable creation and the locking of log directories. */
 class LogDirectoryTest {
     private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
 
@@ -66,7 +66,7 @@ class LogDirectoryTest {
         assertEquals(List.of(), synced);
     }
 
-    /** The system tells of an error once to each who had the directory open by then. */
+    /** The operating system reports a sync error once to each descriptor that was open when the error occurred. */
     @Test
     void anInterruptDoesNotHideWhatTheDiskSays() throws IOException {
         assumeTrue(Files.isDirectory(DESCRIPTORS));
@@ -82,8 +82,8 @@ class LogDirectoryTest {
                     throw new IOException("Input/output error");
                 }));
         assertEquals("Input/output error", failed.getMessage());
-        assertTrue(Thread.interrupted(), "it is kept for the thread's owner");
-        assertEquals(List.of(2, 2), open, "another is open before one is asked");
+        assertTrue(Thread.interrupted(), "the interrupt status must be preserved");
+        assertEquals(List.of(2, 2), open, "a second channel must be open before each sync");
         assertEquals(0, descriptors());
     }
 
@@ -105,9 +105,9 @@ class LogDirectoryTest {
         LogDirectory.lock(directory).close();
     }
 
-    /** One directory can have two real paths, as where it is mounted twice. */
+    /** One directory can have two real paths, for example if it is mounted twice. */
     @Test
-    @SuppressWarnings("try") // locked is enough
+    @SuppressWarnings("try") // the resource only needs to hold the lock
     void aFileThatIsLockedByAnotherNameStaysLocked() throws Exception {
         assumeTrue(Files.exists(Locks.SYSTEMS), "needs /proc/locks");
         Path one = Files.createDirectory(folder.resolve("one")).toRealPath();
@@ -120,7 +120,7 @@ class LogDirectoryTest {
         }
     }
 
-    /** How often the folder is open. */
+    /** Counts the open file descriptors of the folder. */
     private int descriptors() throws IOException {
         int open = 0;
         try (Stream<Path> descriptors = Files.list(DESCRIPTORS)) {
@@ -130,7 +130,7 @@ class LogDirectoryTest {
                         open++;
                     }
                 } catch (NoSuchFileException e) {
-                    // the one by which they are listed
+                    // the descriptor that was used for the listing itself
                 }
             }
         }

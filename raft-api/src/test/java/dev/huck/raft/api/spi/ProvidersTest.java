@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** What a program gets that names nothing, as more comes onto its path. */
+/** Tests which engine is chosen as more engines are added to the path. */
 class ProvidersTest {
     private static final Path DIRECTORY = Path.of("data");
     private static final Engine RAFT = new Fake("raft", false);
@@ -75,7 +75,7 @@ class ProvidersTest {
         assertEquals("ERR no Engine 'rift': there are [raft, other]", refusal("rift", RAFT, OTHER));
     }
 
-    /** One that was written against the first release can't tell whether its node is there. */
+    /** An engine that was written against the first release can't report whether the directory holds its node. */
     @Test
     void whoNamesAnEngineGetsIt() {
         assertEquals(OTHER, choose("other", RAFT_ON_DISK, OTHER));

@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** {@code CLIENT} and its subcommands. */
+/** Implements the {@code CLIENT} command and its subcommands. */
 final class ClientCommand {
     private final Clients clients;
 
@@ -93,7 +93,8 @@ final class ClientCommand {
                                 "ON|OFF",
                                 "[MOVING-ENDPOINT-TYPE INTERNAL-IP|INTERNAL-FQDN|EXTERNAL-IP|EXTERNAL-FQDN|NONE]"),
                 ClientCommand::notify);
-        // Some clients send these by default and report an error if they are refused. Accepting them is harmless.
+        // Some clients send NO-EVICT and NO-TOUCH by default, and report an error if they are refused. Accepting them
+        // is harmless.
         table.add(
                 switching("no-evict", arity(2))
                         .flags("admin")
@@ -108,7 +109,7 @@ final class ClientCommand {
         return CommandSpec.of("client|" + subcommand, arity, "noscript", "loading", "stale");
     }
 
-    /** A subcommand that turns something on or off. */
+    /** Declares a subcommand whose first argument must be ON or OFF. */
     private static CommandSpec switching(String subcommand, Arity arity) {
         return spec(subcommand, arity).check(command -> {
             if (!command.is(1, "on") && !command.is(1, "off")) {
@@ -162,7 +163,10 @@ final class ClientCommand {
         conversation.reply(ReplySink::ok);
     }
 
-    /** Unknown options are accepted, as clients that ask by default warn if they are refused. */
+    /**
+     * Handles {@code CLIENT MAINT_NOTIFICATIONS}. Unknown options are accepted, because clients that send this command
+     * by default print a warning if it is refused.
+     */
     private static void notify(Conversation conversation, Command command) {
         Moves.Endpoint endpoint = command.is(1, "on") ? Moves.Endpoint.IP : Moves.Endpoint.UNWANTED;
         for (int i = 2; i + 1 < command.count() && command.is(1, "on"); i += 2) {
@@ -345,7 +349,10 @@ final class ClientCommand {
         return client.info().line();
     }
 
-    /** A word that may appear in a line of {@code CLIENT LIST}. */
+    /**
+     * Returns an argument after checking that it has only printable characters and no spaces, so that it can appear in
+     * {@code CLIENT LIST}.
+     */
     static String printable(Command command, int argument, String what) {
         for (byte b : command.bytes(argument)) {
             if (b < '!' || b > '~') {

@@ -6,8 +6,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data that {@code CLIENT LIST} shows about a client. Written by the client's event loop and read by others, so a
- * value may be slightly out of date.
+ * The data that {@code CLIENT LIST} shows about a client. Written by the client's event loop and read by other threads,
+ * so a value may be slightly out of date.
  */
 public final class ClientInfo {
     private final long id;
@@ -33,7 +33,7 @@ public final class ClientInfo {
     ClientInfo(long id, ClientSocket socket) {
         this.id = id;
         this.socket = socket;
-        this.local = socket.local(); // Unknown once the connection is closed.
+        this.local = socket.local(); // Saved now, because the local address is unavailable once the connection is closed.
     }
 
     String local() {
@@ -56,7 +56,7 @@ public final class ClientInfo {
         return user;
     }
 
-    /** Whether the client subscribes to anything. */
+    /** Whether the client receives pushed messages, as a pub/sub subscriber does. */
     boolean listens() {
         Session known = session;
         return known != null && known.listens();
@@ -98,7 +98,7 @@ public final class ClientInfo {
         return protocol;
     }
 
-    /** What the client wants to know when it should go to another node. */
+    /** The kind of address that the client wants in a {@code MOVING} notification. */
     Moves.Endpoint endpoint() {
         return endpoint;
     }
@@ -107,12 +107,12 @@ public final class ClientInfo {
         endpoint = value;
     }
 
-    /** Bytes of memory held by a partially received command. */
+    /** Records the bytes of memory held by a partially received command. */
     void half(int value) {
         half = value;
     }
 
-    /** Reading was enabled or disabled. */
+    /** Records the time at which reading was enabled or disabled. */
     void readingChanged() {
         readingChanged = System.nanoTime();
     }
@@ -121,7 +121,7 @@ public final class ClientInfo {
         return readingChanged;
     }
 
-    /** Returns a line in Redis's format, with the fields that apply here. */
+    /** Returns the client's line for {@code CLIENT LIST}, in Redis's format. */
     String line() {
         long now = System.nanoTime();
         Session known = session;

@@ -10,24 +10,24 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All connections of a transport, and their limits. Each accepted connection takes a seat before it is known whether it
- * is a client or a peer. So a few spare seats are kept, in which peers can connect even if all clients' seats are
- * taken.
+ * All client connections of a transport, and their shared limits. Each accepted connection takes a slot before it is
+ * known whether it is a client or a peer. So a few slots are reserved, in which peers can connect even if all client
+ * slots are taken.
  */
 public final class Clients {
     /**
-     * Seats in addition to the clients'. More than a cluster has members, so that too many clients don't lock out
-     * peers.
+     * The number of slots reserved for peers, in addition to the client slots. More than a cluster has members, so that
+     * too many clients don't lock out peers.
      */
     public static final int SPARE = 64;
 
     /**
-     * Seats for those who come when all clients' are taken, but may help or only look how the node is: administrators and
-     * health checks. Each keeps its seat for a short time only.
+     * The number of overflow slots, which admit administrators and health checks when all client slots are taken. A
+     * connection keeps an overflow slot only for a short time.
      */
     public static final int GUESTS = 16;
 
-    /** What all others are told then. */
+    /** The error for clients that are refused because of the connection limit. */
     public static final String FULL = "ERR max number of clients reached";
 
     private volatile int seats;
@@ -42,7 +42,7 @@ public final class Clients {
 
     public Clients(Options options) {
         this.seats = OpenFiles.clients(options.maxConnections(), 0);
-        // The caller has checked these limits against the heap.
+        // The caller has already checked the memory budget against the heap size.
         this.input = new SharedBudget(options.memoryBudgetBytes());
         this.output = new Unread(options.memoryBudgetBytes());
     }
@@ -52,27 +52,28 @@ public final class Clients {
         return seats;
     }
 
-    /** Changes that, as far as the system allows. Connected clients stay. */
+    /** Changes the client limit, as far as the limit on open files allows. Connected clients stay connected. */
     public void seats(int wanted) {
         seats = OpenFiles.clients(wanted, seated.get());
     }
 
-    /** Takes one of the clients' seats; returns false if all are taken. */
+    /** Acquires a client slot; returns false if all are taken. */
     public boolean sit() {
         return take(seated, seats);
     }
 
-    /** Returns a client's seat. */
     public void rise() {
         seated.decrementAndGet();
     }
 
-    /** Takes a spare seat, for a peer or a connection that may turn out to be one. */
+    /**
+     * Acquires a reserved slot, for a peer or a connection that may turn out to be a peer; returns false if all are
+     * taken.
+     */
     public boolean sitSpare() {
         return take(spare, SPARE);
     }
 
-    /** Returns a spare seat. */
     public void riseSpare() {
         spare.decrementAndGet();
     }
@@ -92,7 +93,7 @@ public final class Clients {
     void add(RespConnection connection) {
         connections.put(connection.id(), connection);
         if (stopped) {
-            connection.stop(); // it may have come too late to be among those that were
+            connection.stop(); // stop() may have run before this connection was added
         }
     }
 
@@ -105,32 +106,32 @@ public final class Clients {
         return connections.get(id);
     }
 
-    /** All clients, the oldest first. */
+    /** Returns all clients, the oldest first. */
     List<RespConnection> oldestFirst() {
         return connections.values().stream()
                 .sorted((one, other) -> Long.compare(one.id(), other.id()))
                 .toList();
     }
 
-    /** Commands that wait for no reason but this. */
+    /** The state of {@code CLIENT PAUSE}. */
     Pause pause() {
         return pause;
     }
 
-    /** Lets all commands go on. */
+    /** Ends {@code CLIENT PAUSE}, and resumes the paused commands. */
     void unpause() {
         pause.end();
         connections.values().forEach(RespConnection::unpause);
     }
 
-    /** Reads no more from any client, now or later. */
+    /** Stops reading from all clients, including clients that connect later. */
     public void stop() {
         unpause();
         stopped = true;
         connections.values().forEach(RespConnection::stop);
     }
 
-    /** Lets all clients look for another node. */
+    /** Closes each client's connection once its commands are answered, so that the client connects to another node. */
     public void sendAway() {
         unpause();
         connections.values().forEach(RespConnection::sendAway);
@@ -140,12 +141,12 @@ public final class Clients {
         return stopped;
     }
 
-    /** Memory for partially received commands. */
+    /** The shared memory budget for partially received commands. */
     SharedBudget input() {
         return input;
     }
 
-    /** Memory for replies that are being sent. */
+    /** The shared memory budget for unsent replies. */
     public Unread output() {
         return output;
     }

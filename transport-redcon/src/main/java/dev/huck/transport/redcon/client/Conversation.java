@@ -8,7 +8,10 @@ import dev.huck.transport.redcon.resp.ReplyBuffer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Passes one client's commands, in order, to the transport's own commands or to the engine. Event loop only. */
+/**
+ * Dispatches one RESP client's commands, in order, to the transport's own command handlers or to the engine. Used only
+ * on the event loop.
+ */
 public final class Conversation {
     private final RespConnection connection;
     private final Session session;
@@ -23,9 +26,9 @@ public final class Conversation {
     private boolean skipNext;
 
     /**
-     * Creates the conversation with a client that has just connected.
+     * Creates the dispatcher for a client that has just connected.
      *
-     * @param isGuest whether all clients' seats are taken, so that it may only use commands with the flag
+     * @param isGuest whether the client is beyond the connection limit, and so may only use commands with the flag
      *     {@code while_full}
      */
     public Conversation(RespConnection connection, Session session, TransportCommands commands, boolean isGuest) {
@@ -45,7 +48,7 @@ public final class Conversation {
         return connection.info();
     }
 
-    /** Handles a command. Not called after the {@linkplain #end end}. */
+    /** Dispatches one command. Must not be called after {@link #end}. */
     void take(Command command) {
         if (isGuest && !commands.servesWhileFull(command) && !session.servesWhileFull(command)) {
             end(sink -> sink.error(Clients.FULL));
@@ -66,17 +69,20 @@ public final class Conversation {
         }
     }
 
-    /** The rest of a refused transaction. */
+    /** The state that rejects the remaining commands of a refused transaction. */
     RefusedTransaction transaction() {
         return transaction;
     }
 
-    /** Whether the engine has this command, or at least wants to answer it: a client that is not logged in learns nothing of it. */
+    /**
+     * Whether the engine knows this command. Always true for an unauthenticated client, which must not learn which
+     * commands exist.
+     */
     boolean knows(Command command) {
         return !isLoggedIn() || session.knows(command);
     }
 
-    /** Whether a command of the transport's is for the engine, as it may belong to a transaction. */
+    /** Whether a transport command must go to the engine instead, because it belongs to a transaction. */
     boolean isCollected(Command command) {
         return session.collects(command);
     }
@@ -86,21 +92,21 @@ public final class Conversation {
         return session.select(database);
     }
 
-    /** Whether a command may change data, so that {@code CLIENT PAUSE} can hold it up. */
+    /** Whether a command may change data, so that {@code CLIENT PAUSE WRITE} delays it. */
     boolean writes(Command command) {
         return session.writes(command);
     }
 
-    /** Whether the client may send commands. */
+    /** Whether the client is authenticated and may send commands. */
     boolean isLoggedIn() {
         return session.isLoggedIn();
     }
 
     /**
-     * Logs in. What is replied next may have to wait.
+     * Authenticates the client. The engine may delay the next reply to throttle password guessing.
      *
-     * @param user null if there was only a password
-     * @throws CommandException if that was wrong
+     * @param user null if the client sent only a password
+     * @throws CommandException if the credentials are wrong
      */
     void login(@Nullable String user, byte[] password) {
         String error = session.login(user, password);
@@ -111,9 +117,9 @@ public final class Conversation {
     }
 
     /**
-     * Checks whether the client may use a command of the transport's.
+     * Checks that the client is permitted to use a transport command.
      *
-     * @throws CommandException if not
+     * @throws CommandException if the client lacks the permission
      */
     void check(Command command) {
         String refusal = session.refusal(command);
@@ -128,7 +134,7 @@ public final class Conversation {
         session.reply(respond);
     }
 
-    /** Lets another client's command wait no longer, and answers the current one. */
+    /** Unblocks another client, and answers the current command with the result. */
     void unblock(Session other, boolean withError) {
         taken = true;
         session.unblock(other, withError);
@@ -144,7 +150,7 @@ public final class Conversation {
         reply(sink -> change.accept(connection.buffer()));
     }
 
-    /** Ends the conversation with a last reply, after all earlier ones. Later commands are discarded. */
+    /** Ends the connection with a last reply, which is sent after all earlier replies. Later commands are discarded. */
     void end(Consumer<ReplySink> last) {
         ended = true;
         connection.stop();
@@ -154,7 +160,7 @@ public final class Conversation {
         });
     }
 
-    /** Ends the conversation without a reply and without waiting for earlier ones. */
+    /** Closes the connection at once, without a reply and without sending the earlier replies. */
     void abort() {
         ended = true;
         connection.kill();
@@ -164,25 +170,25 @@ public final class Conversation {
         return ended;
     }
 
-    /** {@code CLIENT REPLY OFF}. */
+    /** Handles {@code CLIENT REPLY OFF}: replies are discarded from now on. */
     void repliesOff() {
         repliesOff = true;
         mute(true);
     }
 
-    /** {@code CLIENT REPLY ON}: the first command that is answered again, even if it was to be skipped. */
+    /** Handles {@code CLIENT REPLY ON}, which is itself answered, even after {@code CLIENT REPLY SKIP}. */
     void repliesOn() {
         repliesOff = false;
         mute(false);
         reply(ReplySink::ok);
     }
 
-    /** {@code CLIENT REPLY SKIP}: neither this nor the next command is answered. */
+    /** Handles {@code CLIENT REPLY SKIP}: neither this nor the next command is answered. */
     void skipNext() {
         skipNext = !repliesOff;
     }
 
-    /** Resets the conversation to its initial state. */
+    /** Handles {@code RESET}: returns the connection to its initial state. */
     void reset() {
         info().name("");
         info().protocol(2);
@@ -203,7 +209,7 @@ public final class Conversation {
         change(buffer -> buffer.mute(value));
     }
 
-    /** Ends a batch. */
+    /** Ends a batch, so that the engine processes the submitted commands. */
     void flush() {
         if (taken) {
             taken = false;
@@ -211,17 +217,17 @@ public final class Conversation {
         }
     }
 
-    /** Whether the client gets nothing but replies. */
+    /** Whether the client receives only replies, and no pushed messages. */
     boolean isOnlyAnswered() {
         return !session.listens();
     }
 
-    /** The client sends no more. */
+    /** Called when the client has half-closed the connection. */
     void inputEnded() {
         session.inputEnded();
     }
 
-    /** The client has disconnected. */
+    /** Called when the client has disconnected. */
     void closed() {
         ended = true;
         taken = false;

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Recognises HTTP requests. A web page can make its reader's browser send one to a port on the reader's own machine,
- * with commands in its lines. None of them may be executed.
+ * Recognises HTTP requests on a RESP connection, to prevent cross-protocol attacks. A web page can make a browser send
+ * a request to a port on the user's own host, with Redis commands in its lines. None of those commands may be executed.
  */
 final class HttpGuard {
     private static final Logger log = LoggerFactory.getLogger(HttpGuard.class);
@@ -16,10 +16,10 @@ final class HttpGuard {
 
     private final AtomicLong quietUntil = new AtomicLong(System.nanoTime());
 
-    /** Whether this line is the first line of an HTTP request, or one of its headers. */
+    /** Whether a parsed inline command is really an HTTP request line or {@code Host} header. */
     boolean isRequest(Command command) {
         return switch (command.name()) {
-            // A browser always sends a path; a machine may have a command of the same name.
+            // A browser always sends a path; a state machine may have its own command named POST.
             case "post" -> command.count() == 0 || command.string(0).startsWith("/");
             case "host:" -> true;
             case "get", "head", "put", "delete", "options", "patch", "trace", "connect", "pri" ->

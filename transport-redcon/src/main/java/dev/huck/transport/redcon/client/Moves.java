@@ -10,20 +10,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/** Sends clients to another node: those that want to know ({@code CLIENT MAINT_NOTIFICATIONS}) with {@code MOVING}. */
+/**
+ * Sends the {@code MOVING} push message, which asks a client to move to another node, to the clients that have enabled
+ * {@code CLIENT MAINT_NOTIFICATIONS}.
+ */
 public final class Moves {
-    /** What a client wants to be told about the other node. */
+    /** The kind of address that a client wants in a {@code MOVING} message. */
     enum Endpoint {
-        /** Nothing, as it did not ask. */
+        /** The client has not enabled notifications. */
         UNWANTED,
-        /** An IP address. */
+        /** The client wants an IP address. */
         IP,
-        /** A host name, which TLS checks. */
+        /** The client wants a host name, which TLS can verify. */
         NAME,
-        /** Only that it has to connect again. */
+        /** The client wants no address, only the request to reconnect. */
         NONE;
 
-        /** Reads the name of a type such as {@code external-fqdn}. */
+        /** Parses an endpoint type such as {@code external-fqdn}. */
         static Endpoint of(String type) {
             return type.endsWith("-fqdn") ? NAME : type.equals("none") ? NONE : IP;
         }
@@ -39,13 +42,13 @@ public final class Moves {
     }
 
     /**
-     * Tells clients to move.
+     * Asks the clients that have enabled notifications to move to another node.
      *
-     * @param name the other node as it is known to its peers
-     * @param place the same with an IP address
-     * @param within how soon
-     * @param later runs a task after some milliseconds
-     * @return completed when they have left, or the time has passed
+     * @param name the other node's advertised address
+     * @param place the other node's address, with the host resolved to an IP address
+     * @param within the time within which the clients should move
+     * @param later schedules the checks whether the clients have disconnected
+     * @return completed when the clients have disconnected, or the time has passed
      */
     public CompletionStage<Void> move(HostPort name, HostPort place, Duration within, Later later) {
         long number = sent.incrementAndGet();
@@ -73,7 +76,7 @@ public final class Moves {
         return gone;
     }
 
-    /** Runs tasks later. */
+    /** Runs a task after a delay. */
     @FunctionalInterface
     public interface Later {
         void schedule(Runnable task, long delay, TimeUnit unit);

@@ -9,23 +9,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Determines how many clients the process can have. Each takes one of its open files. If none is left, the node can
- * neither write snapshots nor be reached by its peers.
+ * Derives the maximum number of clients from the process's limit on open files. Each client needs one file descriptor.
+ * If none is left, the node can neither write snapshots nor be reached by its peers.
  */
 final class OpenFiles {
     private static final Logger log = LoggerFactory.getLogger(OpenFiles.class);
     private static final Path SELF = Path.of("/proc/self");
 
-    /** In addition to the spare seats and the guests': links to peers, and files of the log and of snapshots. */
+    /**
+     * File descriptors kept for links to peers, the log and snapshots, in addition to those of the reserved and
+     * overflow slots.
+     */
     private static final int OWN = 32;
 
     private OpenFiles() {}
 
     /**
-     * Returns the wanted number of clients, or fewer if there are not enough files. If the limit is unknown, returns
-     * the wanted number.
+     * Returns the wanted number of clients, or fewer if there are not enough file descriptors. If the limit is unknown,
+     * returns the wanted number.
      *
-     * @param connected how many there are
+     * @param connected the number of clients that are currently connected
      */
     static int clients(int wanted, int connected) {
         try (Stream<Path> open = Files.list(SELF.resolve("fd"))) {

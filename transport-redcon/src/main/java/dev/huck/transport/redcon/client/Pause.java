@@ -3,7 +3,10 @@ package dev.huck.transport.redcon.client;
 import dev.huck.raft.api.Command;
 import java.util.concurrent.TimeUnit;
 
-/** {@code CLIENT PAUSE}: for a while, commands of this node's clients wait. As in Redis, one that is longer or stricter wins. */
+/**
+ * The state of {@code CLIENT PAUSE}, which delays the commands of this node's clients for a given time. As in Redis,
+ * overlapping pauses combine to the later end and the stricter mode.
+ */
 final class Pause {
     private static final long LONGEST_MILLIS = TimeUnit.DAYS.toMillis(10_000);
 
@@ -12,10 +15,10 @@ final class Pause {
     private long until;
 
     /**
-     * Begins, or goes on for longer.
+     * Begins a pause, or extends the current pause.
      *
-     * @param millis how long
-     * @param all whether reads wait, too
+     * @param millis the duration of the pause
+     * @param all whether reads are paused as well as writes
      */
     synchronized void begin(long millis, boolean all) {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Math.min(millis, LONGEST_MILLIS));
@@ -36,7 +39,7 @@ final class Pause {
         return isForAll;
     }
 
-    /** How long a command still has to wait, in nanoseconds; 0 or less if it needn't. */
+    /** Returns how long a command must still wait, in nanoseconds; 0 if the pause does not apply to it. */
     long left(Conversation conversation, Command command) {
         long left = left();
         boolean ends = command.count() == 1 && command.name().equals("client") && command.is(0, "unpause");

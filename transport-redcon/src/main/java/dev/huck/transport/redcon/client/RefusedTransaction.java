@@ -3,10 +3,10 @@ package dev.huck.transport.redcon.client;
 import dev.huck.raft.api.Command;
 
 /**
- * A transaction after a {@code MULTI} that was refused, because the machine does not support it. Clients send the whole
- * transaction without waiting for the answer to {@code MULTI}. If the rest were executed, they would report an error
- * although everything was done, and do it again when they retry. So all commands up to its end are refused. Event loop
- * only.
+ * Rejects the commands that follow a {@code MULTI} which was refused because the state machine has no transactions.
+ * Clients send a whole transaction without waiting for the reply to {@code MULTI}. If the remaining commands were
+ * executed, the client would report an error although they took effect, and would execute them again when it retries.
+ * So all commands up to the end of the transaction are rejected. Used only on the event loop.
  */
 public final class RefusedTransaction {
     public static final String NOT_DONE = "ERR not done: the MULTI before it was refused, as there are no transactions;"
@@ -15,25 +15,24 @@ public final class RefusedTransaction {
 
     private boolean open;
 
-    /** Whether the transaction has not ended yet. */
+    /** Whether a refused transaction has begun and not yet ended. */
     boolean isOpen() {
         return open;
     }
 
-    /** Ends it. */
     void end() {
         open = false;
     }
 
     /**
-     * Refuses a command if it belongs to the transaction.
+     * Rejects a command if it belongs to a refused transaction.
      *
-     * @return false if it does not
+     * @return false if the command does not belong to a refused transaction
      */
     boolean answer(Conversation conversation, Command command) {
         String name = command.name();
         if (!open) {
-            // If the engine has a command of this name, it does not begin a refused transaction.
+            // If the engine supports MULTI, no refused transaction begins.
             open = name.equals("multi") && command.count() == 0 && !conversation.knows(command);
             return false;
         }

@@ -15,8 +15,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A RESP client's connection: takes replies, which the engine writes and flushes on its own thread, and controls whether
- * commands are read.
+ * A RESP client's connection. It buffers the replies, which the engine writes and flushes on its own thread, and
+ * controls whether commands are read.
  */
 public final class RespConnection implements ClientConnection {
     private final long id;
@@ -29,13 +29,13 @@ public final class RespConnection implements ClientConnection {
     private volatile boolean wanted = true;
     private volatile boolean stopped;
 
-    /** Whether the engine has given the connection away. */
+    /** Whether the engine has requested a takeover of the connection by another protocol. */
     private volatile boolean givenAway;
 
-    /** Event loop only. */
+    /** This field and the following non-volatile fields are used only on the event loop. */
     private boolean lingering;
 
-    /** Whether something else has the connection now. */
+    /** Whether the handler of another protocol has taken over the connection. */
     private boolean left;
 
     private boolean reading = true;
@@ -51,8 +51,8 @@ public final class RespConnection implements ClientConnection {
         this.id = id;
         this.socket = socket;
         this.maxOutputBytes = maxOutputBytes;
-        // Clients that do not read may use up the budget. A reply of up to an eighth of it is still sent,
-        // and the slowest clients are disconnected.
+        // Clients that do not read may use up the output budget. A reply of up to an eighth of the budget is still
+        // sent, and the slowest clients are disconnected.
         this.replies = new ReplyBuffer(maxOutputBytes, () -> Math.max(output.room(), output.limit() / 8));
         this.replyBytes = replies::drainTo;
         this.info = new ClientInfo(id, socket);
@@ -95,7 +95,7 @@ public final class RespConnection implements ClientConnection {
         return replies;
     }
 
-    /** The reply sink, with additional methods for the transport. Same threads as {@link #replies}. */
+    /** The reply sink, with additional methods for the transport. Used by the same threads as {@link #replies}. */
     ReplyBuffer buffer() {
         return replies;
     }
@@ -109,7 +109,7 @@ public final class RespConnection implements ClientConnection {
         } else if (!replies.isEmpty()) {
             replies.errors(whenErrorIsSent);
             socket.outbox().add(replies.length(), replyBytes);
-            replies.clear(); // if they were not taken
+            replies.clear(); // in case the outbox dropped the replies
             socket.outbox().send();
         }
     }
@@ -119,12 +119,15 @@ public final class RespConnection implements ClientConnection {
         socket.outbox().whenSent(task);
     }
 
-    /** Sets what takes the first word of each error. */
+    /** Sets the callback that receives the code of each error reply. */
     void whenErrorIsSent(Consumer<String> action) {
         whenErrorIsSent = action;
     }
 
-    /** Marks the end of the connection's replies, and closes it once they are sent. Same threads as {@link #replies}. */
+    /**
+     * Marks the end of the connection's replies, and closes the connection once they are sent. Used by the same threads
+     * as {@link #replies}.
+     */
     void finish() {
         flush();
         close();
@@ -141,23 +144,23 @@ public final class RespConnection implements ClientConnection {
         socket.run(this::updateReading);
     }
 
-    /** Stops reading commands. Replies are still sent. Any thread. */
+    /** Stops reading commands. Replies are still sent. May be called from any thread. */
     void stop() {
         stopped = true;
         socket.run(this::updateReading);
     }
 
     /**
-     * Whether arriving commands have to be ignored: with {@code epoll}, the last ones are read even if reading is
-     * disabled.
+     * Whether arriving commands must be ignored. With {@code epoll}, a client's last commands are read even if reading
+     * is disabled.
      */
     boolean stopped() {
         return stopped;
     }
 
     /**
-     * Enables or disables reading. Commands are only read while the client reads its replies and the engine keeps up;
-     * and after the end, to notice when the client closes. Event loop only.
+     * Enables or disables reading. Commands are read only while the client reads its replies and the engine keeps up. A
+     * closing connection is also read, to notice when the client closes its side. Call only on the event loop.
      */
     void updateReading() {
         if (left) {
@@ -174,39 +177,39 @@ public final class RespConnection implements ClientConnection {
         }
     }
 
-    /** Stops reading while memory for a long command is being allocated. Event loop only. */
+    /** Stops reading while memory for a long command is being allocated. Call only on the event loop. */
     void allocating(boolean value) {
         allocating = value;
         updateReading();
     }
 
-    /** Stops reading while a command has to wait for the end of {@code CLIENT PAUSE}. Event loop only. */
+    /** Stops reading while a command has to wait for the end of {@code CLIENT PAUSE}. Call only on the event loop. */
     void paused(boolean value) {
         paused = value;
         updateReading();
     }
 
-    /** Lets a command that waits for that go on. Any thread. */
+    /** Resumes a command that {@code CLIENT PAUSE} has delayed. May be called from any thread. */
     void unpause() {
         socket.run(whenUnpaused);
     }
 
-    /** Sets what does that. */
+    /** Sets the action that {@link #unpause} runs. */
     void whenUnpaused(Runnable action) {
         whenUnpaused = action;
     }
 
-    /** Whether commands are wanted. Event loop only. */
+    /** Whether the connection currently accepts commands. Call only on the event loop. */
     boolean reading() {
         return reading && !givenAway;
     }
 
-    /** Sets a task that runs whenever reading resumes. Event loop only. */
+    /** Sets a task that runs whenever reading resumes. Call only on the event loop. */
     void whenReading(Runnable action) {
         whenReading = action;
     }
 
-    /** Whether arriving commands are discarded. Event loop only. */
+    /** Whether the connection is closing, so that arriving commands are discarded. Call only on the event loop. */
     boolean lingering() {
         return lingering;
     }
@@ -218,34 +221,37 @@ public final class RespConnection implements ClientConnection {
         return true;
     }
 
-    /** Sets what hands the connection over. Event loop only. */
+    /** Sets the action that hands the connection over to another protocol's handler. Call only on the event loop. */
     void whenTakenOver(Consumer<Takeover> action) {
         whenTakenOver = action;
     }
 
-    /** The connection belongs to something else from now on. Event loop only. */
+    /** Records that another protocol's handler owns the connection. Call only on the event loop. */
     void leave() {
         left = true;
     }
 
-    /** Sends something that is no reply. Any thread. */
+    /** Sends a push message, which is not a reply to a command. May be called from any thread. */
     void push(ReplyBuffer message) {
         ByteBuf bytes = Unpooled.buffer(message.length());
         message.drainTo(bytes);
         socket.push(bytes);
     }
 
-    /** Lets the client go to another node: closes once everything that it has sent is answered. Any thread. */
+    /**
+     * Closes the connection once all received commands are answered, so that the client connects to another node. May
+     * be called from any thread.
+     */
     void sendAway() {
         socket.run(whenSentAway);
     }
 
-    /** Sets what does that. Before the connection is known to others. */
+    /** Sets the action that {@link #sendAway} runs. Call before the connection is published to other threads. */
     void whenSentAway(Runnable action) {
         whenSentAway = action;
     }
 
-    /** Closes immediately. Unsent replies are lost. Any thread. */
+    /** Closes the connection immediately; unsent replies are lost. May be called from any thread. */
     void kill() {
         socket.kill();
     }

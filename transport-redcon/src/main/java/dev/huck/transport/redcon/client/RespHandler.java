@@ -22,11 +22,17 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Receives a client's data: passes on all commands of a read, then ends the batch. Also enforces time limits. */
+/**
+ * The Netty handler for a RESP client: decodes and dispatches all commands of a socket read, then ends the batch. Also
+ * enforces the timeout for partial commands.
+ */
 public final class RespHandler extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(RespHandler.class);
 
-    /** A partial command is accounted for in advance if it needs more memory than this, otherwise afterwards. */
+    /**
+     * A partial command that needs more memory than this is charged to the budget before the allocation; a smaller one
+     * afterwards.
+     */
     private static final int LARGE = 256 << 10;
 
     /** How often to check whether a half-closed client is still connected. */
@@ -36,19 +42,19 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     private final RespConnection connection;
     private final Clients clients;
     private final LongWork longWork;
-    /** Makes the handler of a connection that something else takes over. */
+    /** Creates the handler that replaces this handler when another protocol takes over the connection. */
     private final Function<Takeover, ChannelHandler> successor;
 
     private final RequestDecoder decoder;
     private final long partialNanos;
     private Runnable endOfBatch = () -> {};
 
-    /** Bytes of the partial command for which {@link SharedBudget#account} was called. */
+    /** The bytes of input that are currently charged to the budget with {@link SharedBudget#account}. */
     private int accounted;
 
     /**
      * Data that was read although reading was disabled: Netty's {@code epoll} reads everything once a client has half
-     * closed. It is processed when reading resumes.
+     * closed. The data is processed when reading resumes.
      */
     private final ArrayDeque<ByteBuf> early = new ArrayDeque<>();
 
@@ -57,18 +63,21 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     private @Nullable Command held;
 
     private boolean inputEnded;
-    /** Reads since the last batch ended. There is only more than one in that case. */
+    /**
+     * The number of socket reads since the last batch ended. It exceeds one only when {@code epoll} drains a
+     * half-closed connection.
+     */
     private int reads;
 
     /**
-     * When the first bytes of the partial command arrived; 0 for none. The same time limits how long a refused
-     * transaction is waited for: a client that continues without ending it would otherwise be refused forever.
+     * When the first bytes of the partial command arrived; 0 for none. The same timeout limits a refused transaction,
+     * because a client that never ends the transaction would otherwise be refused forever.
      */
     private long midwaySince;
 
     /**
-     * Whether a check of {@link #midwaySince} is scheduled. There is at most one per timeout, however busy the client
-     * is.
+     * Whether a check of {@link #midwaySince} is scheduled. There is at most one check per timeout period, however busy
+     * the client is.
      */
     private boolean watched;
 
@@ -106,7 +115,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
         if (reads > 0) {
-            endBatch(context); // Lets the engine stop reading.
+            endBatch(context); // Gives the engine a chance to pause reading.
         }
         reads++;
         if (isOver() || connection.reading()) {
@@ -134,7 +143,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
         return conversation.ended() || connection.stopped();
     }
 
-    /** Reading has resumed. */
+    /** Processes the deferred input after reading has resumed. */
     private void takeEarly(ChannelHandlerContext context) {
         while (!early.isEmpty() && connection.reading()) {
             ByteBuf in = early.remove();
@@ -175,7 +184,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Keeps a command, and all that follows, if clients are paused. */
+    /** Holds back a command, and all input after it, if {@code CLIENT PAUSE} applies to the command. */
     private boolean isHeld(ChannelHandlerContext context, Command command) {
         long left = clients.pause().left(conversation, command);
         if (left <= 0) {
@@ -194,7 +203,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         held = null;
-        if (!isHeld(context, command)) { // It may have been made longer.
+        if (!isHeld(context, command)) { // The pause may have been extended.
             conversation.take(command);
             connection.paused(false);
             endBatch(context);
@@ -206,7 +215,10 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
         return decoder.next();
     }
 
-    /** Whether the next command is wanted. The engine may have had enough in the middle of a read. */
+    /**
+     * Whether to decode the next command. The engine may pause reading in the middle of a socket read; the remaining
+     * input is then deferred.
+     */
     private boolean goesOn() {
         if (conversation.ended()) {
             return false;
@@ -226,12 +238,12 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Something else takes the connection, with all bytes of which no command was made. Replies that were flushed are sent
-     * before anything that it writes.
+     * Hands the connection over to another protocol's handler, together with all bytes not yet decoded. Replies that
+     * were already flushed are sent before any output of the new handler.
      */
     private void handOver(ChannelHandlerContext context, Takeover takeover) {
         if (isOver()) {
-            connection.close(); // The client has left meanwhile, or this node stops.
+            connection.close(); // The client has disconnected meanwhile, or this node is stopping.
             return;
         }
         putBack(decoder.takeRest());
@@ -263,8 +275,8 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Accounts for the partial command and for data read early; returns false, and disconnects the client, if that is
-     * too much.
+     * Charges the partial command and the deferred input to the memory budget. If the budget is exceeded, disconnects
+     * the client and returns false.
      */
     private boolean account(int half) {
         int held = half + earlyBytes;
@@ -283,7 +295,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
         forget();
     }
 
-    /** Discards the partial command. */
+    /** Discards the partial command and the deferred input, and releases their memory budget. */
     private void forget() {
         decoder.clear();
         held = null;
@@ -294,7 +306,10 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
         accounted = 0;
     }
 
-    /** The event loop runs this task after reading from other clients, so the engine is woken once for all of them. */
+    /**
+     * Schedules the end of the batch. The event loop runs that task after reading from its other clients, so the engine
+     * is woken once for all of them.
+     */
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         context.channel().eventLoop().execute(endOfBatch);
@@ -309,7 +324,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
         try {
             conversation.flush();
         } catch (RuntimeException | Error e) {
-            exceptionCaught(context, e); // Exceptions thrown by a task would be lost.
+            exceptionCaught(context, e); // Netty would swallow an exception thrown by a task.
         }
     }
 
@@ -326,7 +341,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         long now = System.nanoTime();
-        // Time during which this side did not read does not count.
+        // Time during which the server had paused reading does not count towards the timeout.
         long since = Math.max(midwaySince - now, connection.info().readingChangedNanos() - now);
         long left = connection.reading() ? partialNanos + since : partialNanos;
         if (left <= 0) {

@@ -7,9 +7,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What takes a connection over from RESP.
+ * A request to hand a RESP connection over to the handler of another protocol.
  *
- * @param opener takes the connection
- * @param client opens a client of the node that acts as the connection's user
+ * @param opener receives the connection and returns the new handler
+ * @param client opens an in-process client that acts as the connection's user
  */
 public record Takeover(Function<ByteConnection, ByteHandler> opener, Supplier<Client> client) {}

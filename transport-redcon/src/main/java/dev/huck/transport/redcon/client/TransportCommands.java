@@ -14,14 +14,18 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Commands about the connection, not about data. The transport answers them itself, in order with the other replies.
+ * The commands that concern the connection rather than data, such as {@code HELLO} and {@code AUTH}. The transport
+ * answers them itself, in order with the other replies.
  */
 public final class TransportCommands {
     private static final String HELLO_NEEDS_LOGIN =
             "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO AUTH <user> <pass> option"
                     + " can be used to authenticate the client and select the RESP protocol version at the same time";
 
-    /** Flags of most of these commands: allowed before authentication, while data is being loaded, and with too many clients. */
+    /**
+     * The flags of most connection commands: allowed before authentication, while data is being loaded, and beyond the
+     * connection limit.
+     */
     private static final String[] ANY_TIME = {
         "noscript", "loading", "stale", "fast", "no_auth", "allow_busy", "while_full"
     };
@@ -34,14 +38,14 @@ public final class TransportCommands {
     private final HttpGuard http = new HttpGuard();
     private final BooleanSupplier leads;
 
-    /** Handles one of these commands. */
+    /** Handles a command that the transport answers itself. */
     @FunctionalInterface
     interface Handler {
         void run(Conversation conversation, Command command);
     }
 
     /**
-     * Creates the commands of a transport.
+     * Declares the transport's commands.
      *
      * @param leads whether this node leads
      */
@@ -79,17 +83,17 @@ public final class TransportCommands {
                 (conversation, command) -> conversation.end(ReplySink::ok));
     }
 
-    /** Returns their descriptions, for {@code COMMAND}. */
+    /** Returns the descriptions of the transport's commands, for {@code COMMAND}. */
     public Collection<CommandSpec> specs() {
         return commands.specs();
     }
 
-    /** Whether it is one of these, and a guest may use it. */
+    /** Whether this is a transport command that a client beyond the connection limit may use. */
     boolean servesWhileFull(Command command) {
         return commands.hasFlag(command.name(), "while_full");
     }
 
-    /** Whether it is a valid one of these that runs at once inside a transaction. */
+    /** Whether this is a valid transport command that runs at once inside a transaction. */
     private boolean isNeverQueued(Command command) {
         CommandSpec spec = commands.spec(command);
         return spec != null
@@ -98,9 +102,9 @@ public final class TransportCommands {
     }
 
     /**
-     * Answers a command if it is one of the transport's, or must not be executed.
+     * Handles a command if it is a transport command, an HTTP request, or part of a refused transaction.
      *
-     * @return false if it is for the engine
+     * @return false if the command must be submitted to the engine
      */
     boolean answer(Conversation conversation, Command command) {
         if (http.isRequest(command)) {
@@ -121,7 +125,7 @@ public final class TransportCommands {
             handler.run(conversation, command);
         } catch (CommandException e) {
             if (conversation.isCollected(command)) {
-                return false; // It fails the transaction, too.
+                return false; // Submit the invalid command to the engine, so that the transaction fails too.
             }
             conversation.error(String.valueOf(e.getMessage()));
         }
@@ -185,7 +189,7 @@ public final class TransportCommands {
         sink.text("mode");
         sink.text("standalone");
         sink.text("role");
-        sink.text(leads ? "master" : "replica"); // Redis calls it "slave" in INFO as well
+        sink.text(leads ? "master" : "replica"); // Redis says "replica" in HELLO, but "slave" in INFO
         sink.text("modules");
         sink.array(0);
     }

@@ -1,2 +1,5 @@
-/** Connections of clients: what they send and are answered, how many there may be, and the commands that the transport serves itself. */
+/**
+ * RESP client connections: dispatching their commands, sending their replies, the connection limits, and the commands
+ * that the transport answers itself.
+ */
 package dev.huck.transport.redcon.client;

@@ -18,26 +18,29 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A client's connection, whatever it speaks: when it is read from and when it ends. */
+/**
+ * A client's socket, independent of the protocol. Controls when the socket is read, its idle timeout, and how it is
+ * closed.
+ */
 public final class ClientSocket {
     private static final Logger log = LoggerFactory.getLogger(ClientSocket.class);
     private static final AttributeKey<ClientSocket> KEY = AttributeKey.valueOf(ClientSocket.class, "client");
 
-    /** How long a node that stops waits for a client to close, which most do at once. */
+    /** How long a stopping node waits for a client to close its side, which most clients do at once. */
     private static final long LEAVING_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final SocketChannel channel;
     private final String remote;
     private final Outbox outbox;
-    /** Event loop only. */
+    /** Used only on the event loop. */
     private BooleanSupplier busy = () -> false;
 
     private volatile long active = System.nanoTime();
 
     /**
-     * Takes charge of an accepted connection. Event loop only.
+     * Wraps an accepted connection and starts its idle timeout. Call only on the event loop.
      *
-     * @param budget memory for what all clients leave unread
+     * @param budget the memory budget for the unread replies of all clients
      */
     public ClientSocket(SocketChannel channel, Options options, Unread budget) {
         this.channel = channel;
@@ -50,7 +53,7 @@ public final class ClientSocket {
         }
     }
 
-    /** Returns the client of a channel; null if it has another kind of connection, or it is not known yet which. */
+    /** Returns the client socket of a channel; null if the channel belongs to a peer, or is not identified yet. */
     public static @Nullable ClientSocket of(Channel channel) {
         return channel.attr(KEY).get();
     }
@@ -75,12 +78,12 @@ public final class ClientSocket {
         return channel.isOpen();
     }
 
-    /** Whether Netty has room for more to send. Any thread. */
+    /** Whether Netty's write buffer can take more bytes. May be called from any thread. */
     public boolean isWritable() {
         return channel.isWritable();
     }
 
-    /** That has changed. */
+    /** Resumes sending if the channel has become writable again. */
     public void writabilityChanged() {
         if (channel.isWritable()) {
             outbox.drain();
@@ -91,17 +94,20 @@ public final class ClientSocket {
         return outbox;
     }
 
-    /** Sets what says that the client is not idle, although it neither sends nor receives anything. Event loop only. */
+    /**
+     * Sets a condition under which the client does not count as idle, although it neither sends nor receives anything.
+     * Call only on the event loop.
+     */
     public void busyWhile(BooleanSupplier condition) {
         busy = condition;
     }
 
-    /** The client has sent or received something. */
+    /** Records that the client has sent or received data, which restarts the idle timeout. */
     public void active() {
         active = System.nanoTime();
     }
 
-    /** When that was. Any thread. */
+    /** When the client last sent or received data. May be called from any thread. */
     public long activeNanos() {
         return active;
     }
@@ -119,7 +125,7 @@ public final class ClientSocket {
         }
     }
 
-    /** Starts or stops reading. Event loop only. */
+    /** Starts or stops reading. Call only on the event loop. */
     public void read(boolean value) {
         // Netty's epoll channel no longer watches a half-closed connection, and would close it here.
         if (!channel.isInputShutdown()) {
@@ -127,7 +133,7 @@ public final class ClientSocket {
         }
     }
 
-    /** Sends something between two batches of replies. Any thread. */
+    /** Sends a push message between two batches of replies. May be called from any thread. */
     public void push(ByteBuf message) {
         run(() -> {
             outbox.drain();
@@ -135,7 +141,10 @@ public final class ClientSocket {
         });
     }
 
-    /** Closes when nobody confirms what was sent. Only Netty's epoll can do that. Any thread. */
+    /**
+     * Sets the TCP user timeout, after which a connection with unacknowledged data is closed. Only Netty's epoll
+     * transport supports that. May be called from any thread.
+     */
     public void closeUnconfirmedAfter(Duration limit) {
         if (channel instanceof EpollSocketChannel) {
             run(() -> {
@@ -146,15 +155,15 @@ public final class ClientSocket {
         }
     }
 
-    /** Closes immediately. What is unsent is lost. Any thread. */
+    /** Closes the connection immediately; unsent data is lost. May be called from any thread. */
     public void kill() {
         channel.close();
     }
 
     /**
-     * Closes after sending what was written. What the client has sent meanwhile is read and dropped, for a moment: else the
-     * system would reset the connection, and clients report a reset to their callers, but connect again after an end. Any
-     * thread.
+     * Closes the connection after sending the pending output. Further input is read and discarded for a moment, because
+     * the operating system would otherwise reset the connection. Client libraries report a reset as an error, but
+     * reconnect after an orderly close. May be called from any thread.
      */
     public void closeWhenSent() {
         run(() -> {
@@ -175,13 +184,13 @@ public final class ClientSocket {
         }
     }
 
-    /** Sends what was written, then closes as {@link Farewell} does. Event loop only. */
+    /** Sends the pending output, then closes the connection as {@link Farewell} does. Call only on the event loop. */
     public void end() {
         outbox.drain();
         Farewell.say(channel, Unpooled.EMPTY_BUFFER);
     }
 
-    /** Runs a task on the event loop, at once if this is its thread. */
+    /** Runs a task on the event loop; immediately if called on the event loop. */
     public void run(Runnable task) {
         if (channel.eventLoop().inEventLoop()) {
             task.run();
@@ -190,7 +199,7 @@ public final class ClientSocket {
         }
     }
 
-    /** Runs a task on the event loop, after what it is doing now. */
+    /** Queues a task on the event loop, to run after the loop's current work. */
     public void later(Runnable task) {
         try {
             channel.eventLoop().execute(task);

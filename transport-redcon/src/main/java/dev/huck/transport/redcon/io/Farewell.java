@@ -6,18 +6,19 @@ import io.netty.handler.ssl.SslHandler;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends a connection so that the other side gets the last bytes. If a socket is closed with unread input, the system discards
- * what it has not delivered yet, such as the reason for closing. So the sending side is closed first.
+ * Closes a connection so that the other side receives the last bytes. If a socket is closed with unread input, the
+ * operating system discards the output that it has not delivered yet, such as the reason for closing. So the sending
+ * side is shut down first.
  */
 public final class Farewell {
-    /** How long a closing connection may take to send the rest and to see the other side close as well. */
+    /** How long a closing connection may take to send its remaining output and to see the other side close as well. */
     private static final long LINGER_MILLIS = 1000;
 
     private Farewell() {}
 
     /**
-     * Sends the last bytes. The caller keeps reading, to close when the other side does; it must write nothing else. Event loop
-     * only.
+     * Sends the last bytes and shuts down the sending side. The caller must keep reading, to close when the other side
+     * does, and must write nothing else. Call only on the event loop.
      */
     public static void say(SocketChannel channel, ByteBuf last) {
         channel.writeAndFlush(last).addListener(sent -> {
@@ -30,13 +31,13 @@ public final class Farewell {
         channel.eventLoop().schedule(() -> channel.close(), LINGER_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Closes the sending side. Event loop only. */
+    /** Shuts down the sending side. Call only on the event loop. */
     static void endOutput(SocketChannel channel) {
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls == null) {
             channel.shutdownOutput();
         } else {
-            // TLS has an end of its own; without it, the other side must suspect that something was cut off.
+            // Send TLS's close_notify first; without it, the other side must assume that the stream was truncated.
             tls.closeOutbound().addListener(ended -> channel.shutdownOutput());
         }
     }

@@ -19,9 +19,9 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The I/O threads, and the kind of channel that they use. There are few, as most work is done elsewhere, and one
- * wake-up then serves more connections. On Linux, Netty's native transport is used if it can be loaded; it takes about
- * a tenth less processor time for short pipelines. Otherwise Java's selectors are used.
+ * The I/O threads, and the kind of channel that they use. There are few threads, because most work is done elsewhere,
+ * and one wake-up then serves more connections. On Linux, Netty's native transport is used if it can be loaded; it
+ * takes about a tenth less processor time for short pipelines. Otherwise Java's selectors are used.
  *
  * @param group the threads
  * @param server type of the listening channel
@@ -30,7 +30,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 public record IoThreads(
         EventLoopGroup group, Class<? extends ServerSocketChannel> server, Class<? extends SocketChannel> client) {
     private static final int MOST = 2;
-    /** Linux's {@code TCP_CLOSE}. */
+    /** The number of Linux's socket state {@code TCP_CLOSE}. */
     private static final int CLOSED = 7;
 
     public static IoThreads open() {
@@ -60,7 +60,7 @@ public record IoThreads(
         }
     }
 
-    /** A separate class, as the classes that it uses may be missing. */
+    /** Creates event loop groups with Netty 4.2. A separate class, because Netty 4.1 lacks the classes that it uses. */
     private static final class Netty42 {
         static EventLoopGroup group(boolean epoll, int count) {
             return new MultiThreadIoEventLoopGroup(
@@ -76,8 +76,8 @@ public record IoThreads(
     }
 
     /**
-     * Whether the operating system has closed a connection. Netty's own channels do not report this if the client has
-     * half closed, and their thread is then woken again and again until something is written.
+     * Whether the operating system has closed a connection. Netty's native channels do not report this after the client
+     * has half closed, and their thread is then woken repeatedly until something is written.
      */
     public static boolean isGone(Channel channel) {
         return channel instanceof EpollSocketChannel socket

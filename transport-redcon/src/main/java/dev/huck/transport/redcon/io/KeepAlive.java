@@ -9,8 +9,8 @@ import io.netty.channel.socket.nio.NioChannelOption;
 import jdk.net.ExtendedSocketOptions;
 
 /**
- * Enables TCP keepalive, so that clients that have vanished do not keep their seats forever. Uses Redis's times: the
- * first probe after five minutes, and the connection is closed within another five.
+ * Enables TCP keepalive, so that clients that have vanished do not keep their connection slots forever. Uses Redis's
+ * times: the first probe after five minutes, and the connection is closed within another five.
  */
 public final class KeepAlive {
     public static final int SILENT_SECONDS = 300;
@@ -27,7 +27,9 @@ public final class KeepAlive {
         config.setOption(epoll ? EpollChannelOption.TCP_KEEPCNT : Nio.COUNT, PROBES);
     }
 
-    /** These options may be unavailable; the system then uses its own times. */
+    /**
+     * The keepalive options for Java's selectors. If they are unavailable, the operating system uses its default times.
+     */
     private static final class Nio {
         static final ChannelOption<Integer> IDLE = NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE);
         static final ChannelOption<Integer> INTERVAL = NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL);

@@ -10,16 +10,16 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * A thread for slow work on long commands. Allocating hundreds of megabytes can take most of an election timeout; on an I/O
- * thread it would delay the heartbeats of other connections.
+ * A thread for slow work on large commands and frames. Allocating hundreds of megabytes can take most of an election
+ * timeout; on an I/O thread the allocation would delay the heartbeats of other connections.
  */
 public final class LongWork {
-    /** Arrays with more bytes than this are allocated here. */
+    /** Arrays with more bytes than this are allocated on this executor's thread. */
     public static final int LONG = 8 << 20;
 
     /**
-     * New length of an array that is full. Long arrays grow in larger steps, as each old one is garbage that the JVM may have to
-     * stop for.
+     * Returns the new length for an array that is full. Large arrays grow in larger steps, because each discarded array
+     * may cause a garbage collection pause.
      */
     public static long grown(long length) {
         return (length < LONG ? 2 : 8) * length;
@@ -37,10 +37,11 @@ public final class LongWork {
     }
 
     /**
-     * Runs a task for a connection. The caller stops reading from it until then. Exceptions go to the connection's handler.
+     * Runs a task for a connection. The caller stops reading from the connection until the task is done. Exceptions go
+     * to the connection's handler.
      *
-     * @param work runs on this thread
-     * @param then takes the result on the connection's event loop; not called if the connection has been closed
+     * @param work runs on this executor's thread
+     * @param then receives the result on the connection's event loop; not called if the connection has been closed
      */
     @SuppressWarnings("FutureReturnValueIgnored") // exceptions go to the handler
     public <T> void run(ChannelHandlerContext context, Supplier<T> work, Consumer<T> then) {

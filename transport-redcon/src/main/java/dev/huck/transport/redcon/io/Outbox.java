@@ -12,20 +12,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The bytes that wait to be sent to a client. Other threads add them, and the event loop sends everything added so far in one
- * write. A client that leaves too many unread is disconnected.
+ * The bytes that wait to be sent to a client. Other threads add bytes, and the event loop sends everything added so far
+ * in one write. A client that leaves too many bytes unread is disconnected.
  */
 public final class Outbox {
     private static final Logger log = LoggerFactory.getLogger(Outbox.class);
 
     /**
-     * While the client does not read, this many bytes are gathered before Netty gets them. It needs a few hundred bytes of
-     * memory for each write, which nobody counts, and the engine may push one short message at a time. Buffers grow to powers
-     * of two, so it is a little less than one.
+     * While the client does not read, this many bytes are coalesced before Netty gets them. Netty needs a few hundred
+     * bytes of uncounted memory for each write, and the engine may push one short message at a time. Buffers grow to
+     * powers of two, so the value is slightly below a power of two.
      */
     private static final int GATHERED = 60 << 10;
 
-    /** A client reads fast enough while no more bytes than this wait for it. */
+    /** A client counts as slow while more bytes than this are waiting for it. */
     private static final int AHEAD = 64 << 10;
 
     private final ClientSocket socket;
@@ -36,37 +36,42 @@ public final class Outbox {
     /** Bytes that were added and not yet accepted by the socket. */
     private final AtomicLong unsent = new AtomicLong();
 
-    /** What the event loop has not taken yet. The thread that takes it owns it. */
+    /**
+     * The bytes that the event loop has not taken yet. The thread that removes the buffer from this reference owns it.
+     */
     private final AtomicReference<ByteBuf> added = new AtomicReference<>();
 
-    /** Bytes in there when something was last added. Same thread as {@link #add}. */
+    /** The size of {@link #added} after the last addition. Used by the same thread as {@link #add}. */
     private int gathered;
 
-    /** Whether a {@link #drain} is scheduled that will see what is added now. */
+    /** Whether a {@link #drain} is scheduled that will see bytes added now. */
     private final AtomicBoolean draining = new AtomicBoolean();
 
     private final Runnable drain = this::drain;
     private final AtomicBoolean dropped = new AtomicBoolean();
 
-    /** Event loop only. */
+    /** Used only on the event loop. */
     private Runnable whenRead = () -> {};
 
-    /** All bytes that were added, or dropped instead. Same thread as {@link #add}. */
+    /**
+     * The total number of bytes passed to {@link #add}, including dropped bytes. Used by the same thread as that
+     * method.
+     */
     private long offered;
 
-    /** All bytes that the socket has accepted. Event loop only. */
+    /** The total number of bytes that the socket has accepted. Used only on the event loop. */
     private long sent;
 
-    /** In the order in which they are due. Event loop only. */
+    /** The tasks that wait for bytes to be sent, in the order in which they are due. Used only on the event loop. */
     private final Queue<AfterSending> tasks = new ArrayDeque<>(0);
 
     private record AfterSending(long bytes, Runnable task) {}
 
     /**
-     * Creates an empty one.
+     * Creates an empty output buffer for a client.
      *
-     * @param most bytes that the client may leave unread
-     * @param budget memory for what all clients leave unread
+     * @param most the maximum number of bytes that the client may leave unread
+     * @param budget the memory budget for the unread replies of all clients
      */
     Outbox(ClientSocket socket, SocketChannel channel, long most, Unread budget) {
         this.socket = socket;
@@ -77,8 +82,8 @@ public final class Outbox {
     }
 
     /**
-     * Adds bytes, to be sent by {@link #send} or {@link #sendSoon}. They are dropped if the connection is closed, which
-     * may be because of them. One thread at a time.
+     * Adds bytes, to be sent by {@link #send} or {@link #sendSoon}. The bytes are dropped if the connection is closed,
+     * or if they exceed a limit, which closes the connection. Call from one thread at a time.
      *
      * @param bytes writes exactly {@code length} bytes
      */
@@ -87,12 +92,13 @@ public final class Outbox {
         if (!channel.isOpen()) {
             return;
         }
-        // Accounted for before the memory is allocated.
+        // Charge the budget before allocating the memory.
         if (!hold(length)) {
             free(length);
             return;
         }
-        // While this thread holds the buffer, the event loop finds nothing; the drain requested after this does.
+        // While this thread holds the buffer, the event loop finds none; the drain that is requested afterwards sends
+        // it.
         ByteBuf waiting = added.getAndSet(null);
         ByteBuf target = waiting != null ? waiting : channel.alloc().directBuffer(length);
         bytes.accept(target);
@@ -100,7 +106,7 @@ public final class Outbox {
         added.set(target);
     }
 
-    /** Sends what was added; on the event loop at once. Same thread as {@link #add}. */
+    /** Sends the added bytes; immediately if called on the event loop. Call from the same thread as {@link #add}. */
     public void send() {
         if (channel.eventLoop().inEventLoop()) {
             drain();
@@ -109,16 +115,22 @@ public final class Outbox {
         }
     }
 
-    /** Sends what was added, with what is added until the event loop gets to it. Same thread as {@link #add}. */
+    /**
+     * Schedules sending the added bytes, together with any bytes added before the event loop runs. Call from the same
+     * thread as {@link #add}.
+     */
     public void sendSoon() {
-        // What stays is sent when the channel becomes writable again, or released when it is closed.
+        // Bytes that stay here are sent when the channel becomes writable again, or released when it is closed.
         boolean stays = gathered < GATHERED && channel.isOpen() && !channel.isWritable();
         if (!stays && !draining.getAndSet(true)) {
             socket.later(drain);
         }
     }
 
-    /** Runs a task once the socket has accepted all that was added; never if it does not. Same thread as {@link #add}. */
+    /**
+     * Runs a task once the socket has accepted all bytes added so far; never if some are dropped. Call from the same
+     * thread as {@link #add}.
+     */
     public void whenSent(Runnable task) {
         if (!isDropped()) {
             AfterSending waiting = new AfterSending(offered, task);
@@ -135,9 +147,9 @@ public final class Outbox {
         }
     }
 
-    /** Passes on to Netty what was added. Event loop only. */
+    /** Passes the added bytes to Netty. Call only on the event loop. */
     void drain() {
-        draining.set(false); // before taking data, so that what is added later schedules a drain of its own
+        draining.set(false); // before taking the buffer, so that later additions schedule their own drain
         ByteBuf waiting = added.getAndSet(null);
         if (waiting != null) {
             socket.active();
@@ -155,8 +167,8 @@ public final class Outbox {
     }
 
     /**
-     * Accounts for bytes being sent. Disconnects the client if there are too many; data that it had no time to read
-     * does not count.
+     * Charges new bytes to the output budget, and disconnects the client if it has too many unread bytes. The new bytes
+     * do not count towards the client's own limit, because the client has had no time to read them.
      */
     private boolean hold(int bytes) {
         long before = unsent.getAndAdd(bytes);
@@ -174,7 +186,7 @@ public final class Outbox {
         return shared && before <= most;
     }
 
-    /** Accounts for bytes that no longer wait; returns whether the client has caught up with them. */
+    /** Releases the budget of bytes that were sent or dropped; returns whether the client has thereby caught up. */
     private boolean free(int bytes) {
         long before = unsent.getAndAdd(-bytes);
         long now = before - bytes;
@@ -186,7 +198,7 @@ public final class Outbox {
         return caughtUp;
     }
 
-    /** Discards what the event loop has not taken. The connection is closed. */
+    /** Discards the bytes that the event loop has not taken. Called when the connection is closed. */
     void release() {
         ByteBuf waiting = added.getAndSet(null);
         if (waiting != null) {
@@ -195,7 +207,7 @@ public final class Outbox {
         }
     }
 
-    /** Disconnects the client, as it would have too much to read. */
+    /** Disconnects the client because it has too many unread bytes. */
     public void overflow(long bytes, String limit) {
         if (!dropped.getAndSet(true) && channel.isOpen()) {
             log.warn("closing client {}: {} bytes of replies are unread, {}", socket.remote(), bytes, limit);
@@ -203,22 +215,22 @@ public final class Outbox {
         }
     }
 
-    /** Whether the client is being disconnected because of what it left unread. Any thread. */
+    /** Whether the client is being disconnected because of its unread bytes. May be called from any thread. */
     boolean isDropped() {
         return dropped.get();
     }
 
-    /** Bytes that wait to be sent. Any thread. */
+    /** The number of bytes that wait to be sent. May be called from any thread. */
     public long unsent() {
         return unsent.get();
     }
 
-    /** Whether the client reads fast enough. Any thread. */
+    /** Whether the client reads fast enough. May be called from any thread. */
     public boolean isRead() {
         return unsent.get() <= AHEAD;
     }
 
-    /** Sets a task that runs whenever {@link #isRead} is true again. Event loop only. */
+    /** Sets a task that runs whenever {@link #isRead} becomes true again. Call only on the event loop. */
     public void whenRead(Runnable task) {
         whenRead = task;
     }

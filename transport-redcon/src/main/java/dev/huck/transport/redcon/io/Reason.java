@@ -7,7 +7,7 @@ import java.net.NoRouteToHostException;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Extracts the operating system's message from an I/O error. */
+/** Classifies socket errors, and extracts the operating system's message from them. */
 public final class Reason {
     /** The prefix of messages from Netty's native channels: the system call and its error number. */
     private static final Pattern CALL = Pattern.compile("^\\w+\\(\\.\\.\\) failed with error\\(-?\\d+\\): ");
@@ -15,8 +15,8 @@ public final class Reason {
     private Reason() {}
 
     /**
-     * Whether the error means that the connection was closed, not that something failed here. Netty's native channels
-     * sometimes wrap such exceptions, as does TLS when it is broken off or damaged.
+     * Whether the error means that the connection was lost, rather than that this program failed. Netty's native
+     * channels sometimes wrap such exceptions, as does TLS when the stream is truncated or damaged.
      */
     public static boolean isTheSystems(@Nullable Throwable cause) {
         return (cause instanceof DecoderException && isTheSystems(cause.getCause()))

@@ -8,26 +8,24 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ToLongFunction;
 
 /**
- * Memory for what all clients leave unread. When it is used up, the clients that leave the most are disconnected, and not
- * the one that happens to be next. Thread-safe.
+ * The memory budget for the unread replies of all clients. When the budget is used up, the clients with the largest
+ * backlogs are disconnected, rather than the client that happens to get the next reply. Thread-safe.
  */
 public final class Unread extends SharedBudget {
-    /** What may be added beyond the limit while disconnected clients still give back theirs: one part in this many. */
+    /**
+     * While disconnected clients are still releasing their memory, the limit may be exceeded by the limit divided by
+     * this number.
+     */
     private static final int BEYOND = 8;
 
-    /** Those that have more unread than a client that reads fast enough. */
+    /** The clients whose backlog is above the threshold for slow clients. */
     private final Set<Outbox> slow = ConcurrentHashMap.newKeySet();
 
-    /**
-     * Creates a budget.
-     *
-     * @param limit in bytes
-     */
     public Unread(long limit) {
         super(limit);
     }
 
-    /** A client's backlog has crossed the limit up to which it counts as reading. */
+    /** Called when a client's backlog has crossed the threshold for slow clients, in either direction. */
     void changed(Outbox client) {
         if (client.isRead()) {
             slow.remove(client);
@@ -35,18 +33,18 @@ public final class Unread extends SharedBudget {
                 return;
             }
         }
-        slow.add(client); // Also if it has grown again meanwhile.
+        slow.add(client); // Also reached if the backlog has grown again since the first check.
     }
 
-    /** What a client leaves unread, which changes while others look. */
+    /** A snapshot of a client's unread byte count, which other threads may change during sorting. */
     private record Backlog(Outbox client, long bytes) {}
 
     /**
-     * Disconnects as many of the slowest clients as necessary.
+     * Disconnects as many of the slowest clients as necessary to get back within the budget.
      *
-     * @param next the client for which there is no memory
-     * @param added its newest bytes, which it has had no time to read
-     * @return false if it is one of them, or if there is none to be had in time
+     * @param next the client whose new reply exceeds the budget
+     * @param added the size of that reply, which the client has had no time to read
+     * @return false if that client is itself disconnected, or if not enough memory can be freed in time
      */
     boolean makeRoom(Outbox next, long added) {
         ToLongFunction<Backlog> unread = backlog -> backlog.bytes() - (backlog.client() == next ? added : 0);
@@ -54,7 +52,7 @@ public final class Unread extends SharedBudget {
                 .map(client -> new Backlog(client, client.unsent()))
                 .sorted(Comparator.comparingLong(unread).reversed())
                 .toList();
-        // What those hold that are being closed is as good as free.
+        // The memory of clients that are already being disconnected counts as free.
         long missing = held()
                 - limit()
                 - most.stream()

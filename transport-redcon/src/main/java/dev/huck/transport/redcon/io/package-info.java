@@ -1,2 +1,2 @@
-/** Netty's threads and sockets, for clients and peers alike. */
+/** Netty's threads and sockets, for both clients and peers. */
 package dev.huck.transport.redcon.io;

@@ -10,7 +10,10 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Proves the secret to a node to which this one has connected, and lets it prove the same. Then it leaves the pipeline. */
+/**
+ * The connecting side of the peer handshake: proves knowledge of the peer secret to the other node, verifies that
+ * node's proof, and then removes itself from the pipeline.
+ */
 final class Caller extends ByteToMessageDecoder {
     private final PeerSecret secret;
     private final Introduction own;
@@ -19,10 +22,10 @@ final class Caller extends ByteToMessageDecoder {
     private byte @Nullable [] said;
 
     /**
-     * Creates the handler of a connection over which nothing was sent.
+     * Creates the handler for a connection over which nothing has been sent yet.
      *
-     * @param proven completed when both sides have proven the secret, or with what prevents it
-     * @param reason says what an exception means
+     * @param proven completed when both sides are authenticated, or failed with the reason
+     * @param reason converts an exception into a message for the log
      */
     Caller(PeerSecret secret, Introduction own, ChannelPromise proven, Function<Throwable, String> reason) {
         this.secret = secret;
@@ -87,7 +90,10 @@ final class Caller extends ByteToMessageDecoder {
         }
     }
 
-    /** With TLS 1.3 the other side refuses this one's certificate only now. */
+    /**
+     * With TLS 1.3, a rejection of this node's certificate arrives only after the TLS handshake, and so is reported
+     * here.
+     */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         fail(context, reason.apply(cause));

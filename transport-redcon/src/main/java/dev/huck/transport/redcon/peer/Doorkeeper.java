@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a node that connects prove the secret, before anything else that it sends is looked at. It proves first: a stranger
- * then gets nothing to guess at.
+ * The accepting side of the peer handshake: requires the connecting node to prove knowledge of the peer secret before
+ * any frame is read. The connecting node sends its proof first, so an attacker gets no proof to run guesses against.
  */
 public final class Doorkeeper extends ByteToMessageDecoder {
     private static final long PATIENCE_SECONDS = 10;
@@ -30,11 +30,11 @@ public final class Doorkeeper extends ByteToMessageDecoder {
     private boolean over;
 
     /**
-     * Creates the handler of a connection whose next bytes are the introduction.
+     * Creates the handler for a connection whose next bytes are the peer's hello message.
      *
-     * @param self the address at which others reach this node
-     * @param proven makes the handler that replaces this one; null if it has refused the connection
-     * @param refused takes the reason, and closes the connection
+     * @param self this node's advertised address
+     * @param proven creates the handler that replaces this one; returns null if it has refused the connection
+     * @param refused receives the reason for a refusal, and closes the connection
      */
     public Doorkeeper(
             PeerSecret secret,
@@ -79,7 +79,7 @@ public final class Doorkeeper extends ByteToMessageDecoder {
             return;
         }
         String here = ClientSocket.text(((SocketChannel) context.channel()).localAddress());
-        boolean certified = context.pipeline().get(SslHandler.class) != null; // and the name checked by the caller
+        boolean certified = context.pipeline().get(SslHandler.class) != null; // with TLS, the connecting node has verified this node's name
         if (other.self().equals(self)) {
             refuse("it says that it is this node");
         } else if (!certified && !other.wanted().equals(self) && !other.place().equals(here)) {

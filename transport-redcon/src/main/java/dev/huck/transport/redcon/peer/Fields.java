@@ -5,9 +5,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A message before the first frame: its length in two bytes, then fields, each after its own length in two bytes. */
+/**
+ * Encodes and decodes the messages of the peer handshake: the message's length in two bytes, then fields, each prefixed
+ * by its own length in two bytes.
+ */
 final class Fields {
-    /** Enough for three addresses with the longest names. Also keeps a message from starting like an error, with '-'. */
+    /**
+     * Enough for three addresses with the longest host names. The limit also keeps a message from starting with '-',
+     * like an error line.
+     */
     static final int LONGEST = 2048;
 
     private Fields() {}
@@ -22,11 +28,11 @@ final class Fields {
     }
 
     /**
-     * Reads a message.
+     * Reads one handshake message and returns its fields.
      *
-     * @param count how many fields it must have; -1 for any number
-     * @return null if it is not complete yet; nothing is read then
-     * @throws IllegalArgumentException if it is none
+     * @param count how many fields the message must have; -1 for any number
+     * @return null if the message is incomplete; no bytes are consumed then
+     * @throws IllegalArgumentException if the bytes are not a valid message
      */
     static @Nullable List<byte[]> read(ByteBuf in, int count) {
         if (in.readableBytes() < Short.BYTES) {

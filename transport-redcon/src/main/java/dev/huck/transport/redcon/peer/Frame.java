@@ -4,7 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** A frame that is being sent to a peer. It shares the sender's arrays; only the piece to be written next is copied. */
+/** A frame that is being sent to a peer. It shares the sender's arrays; only the chunk to be written next is copied. */
 public final class Frame {
     private final ByteBuffer[] parts;
     private int next;
@@ -21,17 +21,17 @@ public final class Frame {
         return new Frame(ByteBuffer.wrap(bytes));
     }
 
-    /** A frame in several parts. The buffers' positions are left alone. */
+    /** Creates a frame from several parts, without changing the buffers' positions. */
     public static Frame of(List<ByteBuffer> parts) {
         return new Frame(parts.stream().map(ByteBuffer::duplicate).toArray(ByteBuffer[]::new));
     }
 
-    /** Bytes not yet written. */
+    /** The number of bytes not yet written. */
     int remaining() {
         return remaining;
     }
 
-    /** Writes the next bytes, at most this many. */
+    /** Writes the frame's next bytes, up to the given maximum. */
     void writeTo(ByteBuf out, int most) {
         int left = Math.min(most, remaining);
         remaining -= left;

@@ -12,12 +12,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node says of itself before either side proves the secret.
+ * The first handshake message of each node, which identifies the node before either side proves knowledge of the
+ * secret.
  *
- * @param nonce random, so that no proof is valid twice
- * @param self the address at which others reach it
- * @param wanted the address of the node that it wants to reach; empty if it was called
- * @param place the address to which it is connected, which the other side knows as its own; empty if it was called
+ * @param nonce random bytes, so that a proof can't be replayed
+ * @param self the sender's advertised address
+ * @param wanted the advertised address of the node that the sender wants to reach; empty on the accepting side
+ * @param place the socket address that the sender is connected to, which the other side compares with its own; empty on
+ *     the accepting side
  */
 record Introduction(byte[] nonce, String self, String wanted, String place) {
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -39,10 +41,10 @@ record Introduction(byte[] nonce, String self, String wanted, String place) {
     }
 
     /**
-     * Reads one.
+     * Reads a hello message.
      *
-     * @return null if it is not complete yet
-     * @throws IllegalArgumentException if it is none
+     * @return null if the message is incomplete
+     * @throws IllegalArgumentException if the bytes are not a valid hello message
      */
     static @Nullable Introduction read(ByteBuf in) {
         List<byte[]> fields = Fields.read(in, FIELDS);
@@ -60,7 +62,8 @@ record Introduction(byte[] nonce, String self, String wanted, String place) {
     }
 
     /**
-     * Returns all that a proof covers: both introductions, and the accepting side's certificate.
+     * Returns the handshake transcript that a proof covers: both hello messages, and the fingerprint of the accepting
+     * side's certificate.
      *
      * @param accepted whether this is the accepting side
      */

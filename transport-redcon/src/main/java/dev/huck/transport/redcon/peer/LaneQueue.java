@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Frames waiting to be sent to one peer. Control frames go first, then appends, then snapshots. Each lane is limited in
- * bytes. Any thread.
+ * The frames waiting to be sent to one peer. Control frames go first, then appends, then snapshots. Each lane is
+ * limited in bytes. Thread-safe.
  */
 final class LaneQueue {
     private final Map<Lane, Queue> lanes = new EnumMap<>(Lane.class);
@@ -29,7 +29,7 @@ final class LaneQueue {
         }
     }
 
-    /** Maximum bytes in a lane. An empty lane accepts a single frame of any length. */
+    /** The maximum number of bytes in a lane. An empty lane accepts a single frame of any length. */
     static long limit(Lane lane) {
         return switch (lane) {
             case CONTROL -> 4L << 20;

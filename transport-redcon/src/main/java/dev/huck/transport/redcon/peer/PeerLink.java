@@ -29,16 +29,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sending side of the link to one peer. It connects when there is something to send, or the peer has just hung up.
- * While the peer can't be reached, frames are dropped: the engine repeats what still matters, and outdated frames would
- * only be in the way.
+ * The sending side of the link to one peer. The link connects when there is a frame to send, or when the peer has just
+ * closed the connection. While the peer is unreachable, frames are dropped: the engine resends the messages that still
+ * matter, and outdated frames would only delay them.
  *
- * <p>Frames are written to the socket in small pieces, so that entries can overtake a snapshot.
+ * <p>Frames are written to the socket in small chunks, so that entries can overtake a snapshot.
  *
- * <p>A host name may resolve to an outdated address, because the JVM or a name server caches it after the peer has
- * moved. So, as in Redis Cluster, the host from which the peer itself connects is tried as well. It is tried last,
- * because it may be a gateway. A place that never acknowledges anything is also tried last the next time, as another
- * service may be listening there.
+ * <p>A host name may resolve to an outdated address, because the JVM or a name server caches the address after the peer
+ * has moved. So, as in Redis Cluster, the host from which the peer itself connects is tried as well. That host is tried
+ * last, because it may be a gateway. An address that never acknowledges a frame is also tried last the next time,
+ * because another service may be listening there.
  */
 public final class PeerLink {
     private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
@@ -46,20 +46,29 @@ public final class PeerLink {
     private static final long FIRST_RETRY = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long LAST_RETRY = TimeUnit.SECONDS.toNanos(1);
 
-    /** A process that is dying may still accept a connection, and a failed attempt is repeated without the secret. */
+    /**
+     * The maximum number of immediate reconnects after the peer closes the connection. One is not enough: a dying
+     * process may still accept a connection, and a failed attempt is repeated without the secret.
+     */
     private static final int PROBES = 4;
 
-    /** Without an acknowledgement for this long, the peer is considered gone. Several times the usual interval. */
+    /**
+     * Without an acknowledgement for this long, the peer is considered gone. Several times the usual acknowledgement
+     * interval.
+     */
     public static final long SILENCE = TimeUnit.SECONDS.toNanos(5);
 
-    /** The same if the peer connects from a different host than the one that this link is connected to. */
+    /**
+     * The shorter acknowledgement timeout that applies if the peer connects from a host other than the one this link is
+     * connected to.
+     */
     private static final long SILENCE_ELSEWHERE = TimeUnit.SECONDS.toNanos(2);
 
     private static final WriteBufferWaterMark AHEAD = new WriteBufferWaterMark(64 << 10, 256 << 10);
 
     /**
-     * Short frames are combined and long ones split into pieces of this size, so that a long frame is never copied as a
-     * whole.
+     * Short frames are combined, and long frames split, into chunks of this size, so that a long frame is never copied
+     * as a whole.
      */
     private static final int PIECE = 64 << 10;
 
@@ -82,16 +91,16 @@ public final class PeerLink {
     private boolean closed;
     private @Nullable Channel channel;
 
-    /** Whether to prove the secret. */
+    /** Whether the current or next connection authenticates with the peer secret. */
     private boolean proves;
 
-    /** Resolves the peer's name; null before the first attempt, or if the address is not a name. */
+    /** The peer's host name and port; null before the first attempt, or if the peer's address is an IP literal. */
     private @Nullable HostPort name;
 
     /** The host from which the peer last connected. */
     private @Nullable InetAddress speaksFrom;
 
-    /** Where this link was connected when it was last closed without an acknowledgement. */
+    /** The address of the last connection that was closed because the peer sent no acknowledgement. */
     private @Nullable SocketAddress silent;
 
     /** The frame that has been partially written. */
@@ -102,7 +111,7 @@ public final class PeerLink {
 
     /** Whether the current outage has been logged. */
     private boolean outage;
-    /** How often it may still connect at once, to find out if the peer is there. */
+    /** How many more immediate reconnects may be made to find out whether the peer is alive. */
     private int probes;
 
     /** When the first frame after the last acknowledgement was sent; 0 for none. */
@@ -112,10 +121,10 @@ public final class PeerLink {
      * Creates a link that is not connected yet.
      *
      * @param address host:port of the peer
-     * @param from the address from which to connect; null to leave it to the system
+     * @param from the local address from which to connect; null to let the operating system choose
      * @param silence nanoseconds without an acknowledgement after which the peer is considered gone
      * @param tells whether to log when the peer becomes unreachable and when it returns
-     * @param way what happens between connecting and the first frame
+     * @param way the TLS and authentication steps between connecting and the first frame
      * @param unreachable runs whenever an attempt to connect has failed
      */
     public PeerLink(
@@ -140,7 +149,7 @@ public final class PeerLink {
         this.proves = way.canProve();
     }
 
-    /** Any thread. */
+    /** Queues a frame, or drops it if its lane is full. May be called from any thread. */
     public void send(Lane lane, Frame frame) {
         if (queue.offer(lane, frame) && !draining.getAndSet(true)) {
             execute(drain);
@@ -148,8 +157,8 @@ public final class PeerLink {
     }
 
     /**
-     * The peer has connected from this host. If it could not be reached before, this link tries again at once. Any
-     * thread.
+     * Records that the peer has connected from this host. If the peer was unreachable, the link's backoff ends at once.
+     * May be called from any thread.
      */
     public void heardFrom(InetAddress host) {
         execute(() -> {
@@ -165,7 +174,7 @@ public final class PeerLink {
         });
     }
 
-    /** Sends the waiting frames and closes. Any thread. */
+    /** Sends the waiting frames and closes the link. May be called from any thread. */
     public void close() {
         execute(() -> {
             drain();
@@ -186,7 +195,7 @@ public final class PeerLink {
     }
 
     private void drain() {
-        draining.set(false); // before polling, so that later frames schedule a drain of their own
+        draining.set(false); // before polling, so that later frames schedule their own drain
         if (channel != null) {
             write(channel);
         } else if (closed || (search == null && System.nanoTime() - retryAt < 0)) {
@@ -222,7 +231,10 @@ public final class PeerLink {
         return places;
     }
 
-    /** Returns the peer's port at the host from which it connects. */
+    /**
+     * Returns the peer's port at the host from which the peer last connected; null if that is unknown or the peer has
+     * no host name.
+     */
     private @Nullable InetSocketAddress placeOfLastResort() {
         return speaksFrom == null || name == null ? null : new InetSocketAddress(speaksFrom, name.port());
     }
@@ -275,13 +287,13 @@ public final class PeerLink {
         }
     }
 
-    /** Whether the next attempt goes without the secret, after one with it has failed. */
+    /** Whether the next attempt omits the secret, because an attempt with the secret has failed. */
     private boolean triesOtherwise() {
         return way.canProve() && !proves;
     }
 
     private void down(String reason) {
-        // A peer that can't prove the secret yet is only found out by trying.
+        // Alternate between attempts with and without the secret: only trying reveals a peer that has no secret yet.
         proves = way.canProve() && (way.mustProve() || channel != null || !proves);
         search = null;
         channel = null;
@@ -324,13 +336,13 @@ public final class PeerLink {
         to.flush();
     }
 
-    /** Whether the peer connects from a different host than its name resolved to. */
+    /** Whether the peer connects from a host other than the one this link is connected to. */
     private boolean leadsElsewhere(Channel to) {
         InetSocketAddress place = placeOfLastResort();
         return place != null && !place.equals(to.remoteAddress());
     }
 
-    /** Returns the next bytes to send: several short frames, or a piece of a long one; null for none. */
+    /** Returns the next bytes to send: several short frames, or a chunk of a long frame; null for none. */
     private @Nullable ByteBuf piece(Channel to) {
         ByteBuf piece = null;
         while (piece == null || piece.readableBytes() < PIECE) {
@@ -357,7 +369,7 @@ public final class PeerLink {
         return piece;
     }
 
-    /** Closes a connection. Later events of it are ignored. */
+    /** Closes a connection. Later events of that connection are ignored. */
     private void lost(Channel from, String reason) {
         if (channel == from) {
             down(reason);
@@ -366,8 +378,9 @@ public final class PeerLink {
     }
 
     /**
-     * The peer has closed a connection. If it had been working, the peer may have died, and the engine wants to know at
-     * once: until then, things are taken for its clients that wait. Only an attempt to connect can tell.
+     * Handles a connection that the peer has closed. If the connection had been working, the peer may have died, which
+     * only a reconnect can show. The engine needs to know at once, because until then elements are popped for the
+     * peer's blocked clients.
      */
     private void ended(Channel from, String reason) {
         boolean wasInUse = channel == from;
@@ -377,7 +390,7 @@ public final class PeerLink {
         }
     }
 
-    /** Handles what the peer sends back. */
+    /** Handles the acknowledgements and refusals that the peer sends back. */
     private final class Acknowledgements extends ChannelInboundHandlerAdapter {
 
         @Override

@@ -4,27 +4,34 @@ import dev.huck.raft.api.Options;
 import io.netty.buffer.ByteBuf;
 
 /**
- * The protocol between peers. The connecting side sends a greeting, then frames: a length of four bytes, big-endian,
- * followed by that many bytes. In version 2 both sides introduce themselves and prove a secret before the first frame. The
- * accepting side answers with single {@link #ACK} bytes, at most one every {@link #ACK_MILLIS} while frames arrive, so that
- * the other side notices when it is gone. The content of frames, including a checksum, is defined by the engine.
+ * The wire protocol between peers. The connecting side sends a greeting, then frames: a length of four bytes,
+ * big-endian, followed by that many bytes. In version 2 both sides exchange hello messages and prove knowledge of a
+ * secret before the first frame. The accepting side answers with single {@link #ACK} bytes, at most one every
+ * {@link #ACK_MILLIS} while frames arrive, so that the connecting side notices when the accepting side is gone. The
+ * content of frames, including a checksum, is defined by the engine.
  */
 public final class PeerProtocol {
-    /** Not a valid beginning of ASCII or UTF-8 text, so clients can't be mistaken for peers. */
+    /**
+     * The first bytes of a greeting. They are not a valid beginning of ASCII or UTF-8 text, so clients can't be
+     * mistaken for peers.
+     */
     private static final byte[] MAGIC = {(byte) 0xf5, 'H', 'K'};
 
     public static final int VERSION = 1;
 
-    /** The version in which a secret is proven. */
+    /** The link version in which both sides authenticate with the peer secret. */
     public static final int PROVEN = 2;
 
-    /** The magic and the version. */
+    /** The length of a greeting, which consists of the magic bytes and the version. */
     public static final int GREETING_LENGTH = MAGIC.length + 1;
 
     static final int ACK = 0x06;
     static final long ACK_MILLIS = 1000;
 
-    /** A frame may contain several entries, but is only longer than this if a single entry is. */
+    /**
+     * The allowance for a frame's content besides one command. A frame may contain several entries, but exceeds this
+     * size only if a single entry does.
+     */
     private static final int BESIDE_A_COMMAND = 64 << 20;
 
     /** The longest command that a node can be configured to accept. */
@@ -52,8 +59,8 @@ public final class PeerProtocol {
     }
 
     /**
-     * The maximum length of a frame. It does not depend on the longest command that this node accepts from clients: its
-     * leader may accept longer ones, and a node that refused them could never catch up.
+     * The maximum length of a frame. It does not depend on the longest command that this node accepts from clients: the
+     * leader may accept longer commands, and a node that refused them could never catch up.
      */
     public static int longestFrame(Options options) {
         return Math.max(options.maxCommandBytes(), LONGEST_COMMAND) + BESIDE_A_COMMAND;

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The receiving side of a link. Memory grows with what has arrived, not with the length that a frame announces. */
+/**
+ * The receiving side of a peer link. A frame's buffer grows with the bytes that have arrived, not with the length that
+ * the frame announces.
+ */
 public final class PeerReceiver extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(PeerReceiver.class);
     private static final int HEADER = 4;
@@ -31,7 +34,7 @@ public final class PeerReceiver extends ChannelInboundHandlerAdapter {
     /** Data that was read but not processed yet. */
     private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
 
-    /** Whether {@link LongWork} is busy with a frame of this connection. Data after it has to wait. */
+    /** Whether {@link LongWork} is busy with a frame of this connection. Later input waits until that frame is done. */
     private boolean busy;
 
     private int headerBytes;
@@ -58,8 +61,8 @@ public final class PeerReceiver extends ChannelInboundHandlerAdapter {
      *
      * @param remote the remote address, for logs
      * @param longest maximum bytes of a frame
-     * @param longWork handles long frames
-     * @param heard takes the peer's address when it becomes known, and once a second while the peer sends
+     * @param longWork allocates and delivers large frames
+     * @param heard receives the peer's address when it becomes known, and once a second while the peer sends
      */
     public PeerReceiver(Gateway gateway, String remote, int longest, LongWork longWork, Consumer<String> heard) {
         this.longWork = longWork;
@@ -91,7 +94,7 @@ public final class PeerReceiver extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Stops reading, runs a task on the thread for long work, and continues with its result. */
+    /** Stops reading, runs a task on the executor for large messages, and continues with the task's result. */
     private <T> void apart(ChannelHandlerContext context, Supplier<T> work, Consumer<T> then) {
         busy = true;
         context.channel().config().setAutoRead(false);
@@ -177,12 +180,12 @@ public final class PeerReceiver extends ChannelInboundHandlerAdapter {
         if (sender != null) {
             heard.accept(sender);
         }
-        // The frame is for another node. Without acknowledgements, its sender will look elsewhere.
+        // Frames for another node are not acknowledged, so that their sender tries another address.
         if (context.channel().isActive() && !misdirected) {
             context.writeAndFlush(context.alloc().buffer(1).writeByte(PeerProtocol.ACK));
         }
         if (busy && context.channel().isActive()) {
-            channelReadComplete(context); // Nothing is read meanwhile, but the peer must not consider this node gone.
+            channelReadComplete(context); // Keep acknowledging while reading is paused, so that the peer does not consider this node gone.
         }
     }
 

@@ -17,23 +17,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The secret that nodes prove to each other, and while it is being changed the one before. It never leaves the node: a proof
- * is a keyed hash of what both sides have said.
+ * The shared secret with which nodes authenticate each other, and during a rotation also the previous secret. A secret
+ * is never sent: a proof is an HMAC of the handshake transcript.
  */
 public final class PeerSecret {
     private static final Logger log = LoggerFactory.getLogger(PeerSecret.class);
 
-    /** Makes guessing slow for those who have seen a proof. Takes some 0.3 s, once at the start. */
+    /** Makes guessing the secret from an observed proof slow. Deriving a key takes about 0.3 s, once at startup. */
     private static final int ROUNDS = 600_000;
 
-    /** Nodes of one process may share a secret, and so this work. */
+    /** Caches the derived keys, because several nodes in one process may share a secret. */
     private static final ConcurrentHashMap<String, SecretKey> KEYS = new ConcurrentHashMap<>();
 
     private static final byte[] SALT = "huck: nodes of one cluster".getBytes(StandardCharsets.US_ASCII);
     private static final int BITS = 256;
     private static final int SHORT = 16;
 
-    /** The secret first. */
+    /** The key of the current secret, followed by the key of the previous secret if there is one. */
     private final List<SecretKey> keys;
 
     private final boolean required;
@@ -74,17 +74,17 @@ public final class PeerSecret {
         }
     }
 
-    /** Whether nodes that don't prove it are refused. */
+    /** Whether nodes that don't authenticate with the secret are refused. */
     public boolean isRequired() {
         return required;
     }
 
-    /** How many secrets can be proven. */
+    /** The number of secrets that this node knows: one, or two during a rotation. */
     int count() {
         return keys.size();
     }
 
-    /** Proves one of the secrets. */
+    /** Computes the proof for the secret with the given index. */
     byte[] proof(int secret, Role role, byte[] said) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
@@ -97,7 +97,7 @@ public final class PeerSecret {
         }
     }
 
-    /** Returns which of the secrets one of the proofs proves; -1 for none. */
+    /** Returns the index of the secret that matches one of the proofs; -1 if none matches. */
     int proven(List<byte[]> proofs, Role role, byte[] said) {
         for (int i = 0; i < keys.size(); i++) {
             byte[] right = proof(i, role, said);

@@ -3,7 +3,7 @@ package dev.huck.transport.redcon.peer;
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 
-/** The line in which a node says why it refuses another: an error, as clients get it. */
+/** Parses the RESP error line with which a node refuses a peer's connection. */
 final class Refusal {
     private static final int LONGEST = 300;
 
@@ -17,7 +17,10 @@ final class Refusal {
         return in.bytesBefore((byte) '\n') >= 0 || in.readableBytes() >= LONGEST;
     }
 
-    /** Reads it, as the end of a sentence. A stranger may have written it, for our log. */
+    /**
+     * Reads the error line and formats it as the end of a log message. Unprintable characters are replaced, because the
+     * sender is not authenticated.
+     */
     static String read(ByteBuf in) {
         int end = in.bytesBefore((byte) '\n');
         int length = Math.min(LONGEST, end < 0 ? in.readableBytes() : end);

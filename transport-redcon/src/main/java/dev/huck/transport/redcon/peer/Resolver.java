@@ -15,7 +15,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Resolves names on its own threads, because the system's resolver may block for seconds. */
+/** Resolves host names on its own threads, because the operating system's resolver may block for seconds. */
 public final class Resolver {
     private static final int MOST_THREADS = 8;
 
@@ -26,7 +26,7 @@ public final class Resolver {
                 return thread;
             });
 
-    /** A source of addresses. */
+    /** Looks up the IP addresses of a host name. */
     @FunctionalInterface
     interface Names {
         InetAddress[] addresses(String host) throws UnknownHostException;
@@ -34,7 +34,7 @@ public final class Resolver {
 
     private final Names names;
 
-    /** Asks the system through the JVM, which caches results for half a minute. */
+    /** Creates a resolver that uses the JVM's lookup, which caches results for half a minute. */
     public Resolver() {
         this(InetAddress::getAllByName);
     }
@@ -44,9 +44,9 @@ public final class Resolver {
     }
 
     /**
-     * Reads an address to listen on or to connect to. Without a host it is on this machine.
+     * Parses an address to listen on or to connect to. A missing host means localhost.
      *
-     * @throws IllegalArgumentException if it has no port or is malformed
+     * @throws IllegalArgumentException if the address has no port or is malformed
      */
     public static HostPort parse(String text) {
         return HostPort.parse(text)

@@ -1,6 +1,9 @@
 package dev.huck.transport.redcon.peer;
 
-/** Which side proves the secret. Without it in the proof, a stranger could return a node's own proof to it. */
+/**
+ * The side of the handshake that computes a proof. The role is part of the proof, so that an attacker can't reflect a
+ * node's own proof back to it.
+ */
 enum Role {
     CONNECTS,
     ACCEPTS

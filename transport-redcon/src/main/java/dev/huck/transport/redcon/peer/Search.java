@@ -17,12 +17,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for a peer at several addresses. They are tried in order, each when the previous one has refused or has not
- * answered for a moment. The first that answers ends the search. Without this, an address that is gone would delay the
- * others for a whole connection timeout. Event loop only.
+ * Connects to a peer that has several candidate addresses. The addresses are tried in order, each when the previous
+ * attempt has failed or has been pending for a short delay. The first connection that succeeds wins. Without
+ * overlapping attempts, a dead address would delay the others for a whole connection timeout. Used only on the event
+ * loop.
  */
 final class Search {
-    /** The delay used by browsers (RFC 8305, "Happy Eyeballs"). */
+    /** The delay between attempts, as browsers use it (RFC 8305, "Happy Eyeballs"). */
     private static final long MOMENT_MILLIS = 250;
 
     private final EventLoop loop;
@@ -38,11 +39,11 @@ final class Search {
     private @Nullable String reason;
 
     /**
-     * Creates a search without addresses.
+     * Creates a connector that has no addresses yet.
      *
      * @param connect starts connecting to an address
-     * @param found takes the connection
-     * @param failed takes the reason, once all addresses have failed
+     * @param found receives the established connection
+     * @param failed receives the reason, once all addresses have failed
      */
     Search(
             EventLoop loop,
@@ -56,9 +57,9 @@ final class Search {
     }
 
     /**
-     * Starts the search. Call {@link #among} when the peer's name is resolved.
+     * Starts connecting. Call {@link #among} when the peer's name is resolved.
      *
-     * @param lastResort an address to try if that takes long; null for none
+     * @param lastResort an address to try if resolving the name is slow; null for none
      */
     void begin(@Nullable InetSocketAddress lastResort) {
         if (lastResort != null) {
@@ -82,7 +83,7 @@ final class Search {
     /**
      * Sets the addresses to try.
      *
-     * @param unknown the error if there are none
+     * @param unknown the error message to report if there are no addresses
      */
     void among(List<InetSocketAddress> places, String unknown) {
         lookingUp = false;

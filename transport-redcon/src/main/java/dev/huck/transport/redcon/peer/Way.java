@@ -12,35 +12,36 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happens between connecting to a peer and the first frame: TLS, and proofs of the secret.
+ * The settings for the steps between connecting to a peer and the first frame: TLS, and authentication with the peer
+ * secret.
  *
- * @param self the address at which others reach this node
+ * @param self this node's advertised address
  * @param certified the host for which the peer's certificate must be valid
- * @param tls null for none
- * @param secret null for none
+ * @param tls the TLS configuration; null for plaintext
+ * @param secret the peer secret; null for none
  */
 public record Way(String self, String certified, @Nullable Tls tls, @Nullable PeerSecret secret) {
     private static final long PATIENCE_SECONDS = 10;
 
-    /** Neither TLS nor a secret: frames follow at once. */
+    /** Settings without TLS or a secret, so that frames follow the greeting at once. */
     public static final Way PLAIN = new Way("", "", null, null);
 
     boolean canProve() {
         return secret != null;
     }
 
-    /** Whether this node refuses peers without a proof, and so all can be expected to know the secret. */
+    /** Whether this node refuses peers without the secret, in which case all peers can be expected to know it. */
     boolean mustProve() {
         return secret != null && secret.isRequired();
     }
 
     /**
-     * Goes this way.
+     * Runs the TLS handshake and the authentication on an outgoing connection.
      *
      * @param connected completes when the connection is established
      * @param wanted the peer's address
-     * @param proves whether to prove the secret
-     * @return completes when frames can be sent, or with the reason why not
+     * @param proves whether to authenticate with the secret
+     * @return completes when frames can be sent, or fails with the reason
      */
     ChannelFuture open(ChannelFuture connected, String wanted, boolean proves) {
         if (tls == null && !proves) {
@@ -59,7 +60,7 @@ public record Way(String self, String certified, @Nullable Tls tls, @Nullable Pe
     }
 
     private void begin(SocketChannel channel, String wanted, boolean proves, ChannelPromise ready) {
-        // Later, as TLS closes a connection before it says why.
+        // Fail in a later task, because TLS closes a connection before it reports the more specific reason.
         channel.closeFuture()
                 .addListener(closed -> channel.eventLoop().execute(() -> fail(ready, "it has closed the connection")));
         channel.eventLoop()
@@ -93,7 +94,7 @@ public record Way(String self, String certified, @Nullable Tls tls, @Nullable Pe
             return;
         }
         Introduction own = Introduction.of(self, wanted, ClientSocket.text(channel.remoteAddress()));
-        // Before the handler that the connection was made with, which takes what follows the proofs.
+        // Insert the handshake before the link's own handler, which receives the bytes after the proofs.
         String last = channel.pipeline().lastContext().name();
         channel.pipeline().addBefore(last, null, new Caller(secret, own, ready, this::reason));
     }
@@ -102,7 +103,7 @@ public record Way(String self, String certified, @Nullable Tls tls, @Nullable Pe
         return ready.tryFailure(new ConnectException(why));
     }
 
-    /** Says why an established connection has failed. */
+    /** Describes why an established connection has failed. */
     String reason(Throwable cause) {
         return tls == null ? Reason.of(cause) : tls.reason(cause);
     }

@@ -1,2 +1,2 @@
-/** Links to and from other nodes: frames in lanes, and where a peer is now. */
+/** Links to and from other nodes: prioritized frames, authentication, and finding a peer's current address. */
 package dev.huck.transport.redcon.peer;

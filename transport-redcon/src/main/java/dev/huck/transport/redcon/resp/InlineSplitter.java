@@ -14,7 +14,7 @@ final class InlineSplitter {
     private final int end;
     private int at;
 
-    /** Without quotes and escapes, the words are never longer than the line. */
+    /** The unescaped words. They are never longer than the line, so one array of the line's length suffices. */
     private final byte[] words;
 
     private int length;
@@ -29,7 +29,7 @@ final class InlineSplitter {
     }
 
     /**
-     * The command on a line.
+     * Parses the command on one line.
      *
      * @return the command; null for an empty line
      * @throws ProtocolException if a quote is not closed, or is followed by anything but whitespace
@@ -134,7 +134,10 @@ final class InlineSplitter {
         return b == ' ' || (b >= '\t' && b <= '\r');
     }
 
-    /** Characters that end an unquoted word. As in Redis, these are fewer than the whitespace between words. */
+    /**
+     * Whether a character ends an unquoted word. As in Redis, fewer characters end a word than count as whitespace
+     * between words.
+     */
     private static boolean separates(byte b) {
         return b == ' ' || b == '\t' || b == '\n' || b == '\r';
     }

@@ -1,8 +1,8 @@
 package dev.huck.transport.redcon.resp;
 
-/** Decimal numbers in the protocol's format. */
+/** Writes integers as ASCII decimal digits, for RESP. */
 final class Numbers {
-    /** Maximum length, with the sign. */
+    /** The maximum length of an encoded integer, including the sign. */
     static final int LONGEST = 20;
 
     private Numbers() {}

@@ -1,6 +1,9 @@
 package dev.huck.transport.redcon.resp;
 
-/** A client has violated the protocol. It gets Redis's error and is disconnected. Has no stack trace. */
+/**
+ * Thrown when a client has violated RESP. The client gets Redis's error and is disconnected. The exception has no stack
+ * trace.
+ */
 public final class ProtocolException extends Exception {
     private static final long serialVersionUID = 1;
 

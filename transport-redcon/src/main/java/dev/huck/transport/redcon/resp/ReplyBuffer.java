@@ -10,23 +10,24 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Encodes replies in RESP2 or RESP3, into one array until they are flushed. It is an array and not a Netty buffer
- * because replies consist of many small writes, which are several times cheaper this way, even with the copy at the
- * flush.
+ * Encodes replies in RESP2 or RESP3 into one array, until they are flushed. The buffer is a plain array rather than a
+ * Netty buffer because replies consist of many small writes, which are several times cheaper on an array, even with the
+ * copy at the flush.
  *
- * <p>Used by one thread at a time, with a happens-before relation between them. Never throws. An error takes the place
- * of a reply for which there is no memory. If too many replies pile up, it discards everything and records that.
+ * <p>Used by one thread at a time, with a happens-before relation between threads. Never throws. A reply for which
+ * there is no memory is replaced by an error. If too many replies accumulate, the buffer discards all of them and
+ * records the overflow.
  */
 public final class ReplyBuffer implements ReplySink {
     private static final int KEPT = 16 << 10;
 
     /**
-     * Longer replies don't count towards the limit. It is meant for clients that don't read, and a client that does may
-     * ask for such a reply.
+     * Replies longer than this don't count towards the output limit. That limit is meant for clients that don't read,
+     * and a client that does read may request such a large reply.
      */
     static final int LONG = 1 << 20;
 
-    /** An error that begins with a longer word has no code. */
+    /** An error whose first word is longer than this is counted under the code {@code ERR}. */
     private static final int LONGEST_CODE = 32;
 
     private static final int LARGEST_ARRAY = Integer.MAX_VALUE - 8;
@@ -43,27 +44,30 @@ public final class ReplyBuffer implements ReplySink {
     private byte[] bytes = NOTHING;
     private int length;
 
-    /** Of these, bytes of long replies before the current one. */
+    /** How many of the buffered bytes belong to large replies before the current reply. */
     private long longBytes;
 
-    /** Where the current reply begins. */
+    /** The position at which the current reply begins. */
     private int start;
-    /** Elements missing until it is complete. */
+    /** The number of elements that are missing until the current reply is complete. */
     private long owed;
-    /** Whether it is a message, in whose place no error can stand. */
+    /** Whether the current reply is a push message, which can't be replaced by an error. */
     private boolean isPush;
-    /** Whether it is being discarded, as there is no memory for it. */
+    /** Whether the current reply is being discarded because there is no memory for it. */
     private boolean isDropped;
 
     private boolean resp3;
     private boolean muted;
-    /** How many parts of a message are still to come that is sent although replies are muted. */
+    /** The number of remaining parts of a push message that is sent although replies are muted. */
     private int pushed;
 
     private boolean overflowed;
     private boolean isLastCut;
 
-    /** The errors among the replies. They count only when they are sent, as a reply may be taken back until then. */
+    /**
+     * The errors among the buffered replies. They are counted only when they are sent, because a reply may be discarded
+     * until then.
+     */
     private final List<ErrorAt> errors = new ArrayList<>(0);
 
     private record ErrorAt(int position, String code) {}
@@ -72,7 +76,7 @@ public final class ReplyBuffer implements ReplySink {
      * Creates an empty buffer.
      *
      * @param limit maximum bytes between two flushes, without long replies
-     * @param room bytes for which there is memory, including long replies
+     * @param room returns the number of bytes for which there is memory, including large replies
      */
     public ReplyBuffer(long limit, LongSupplier room) {
         this.limit = Math.min(limit, LARGEST_ARRAY);
@@ -84,7 +88,7 @@ public final class ReplyBuffer implements ReplySink {
         resp3 = value;
     }
 
-    /** Discards the following replies until this is turned off, but no messages to a subscriber. */
+    /** Turns muting on or off. While muted, replies are discarded, but push messages are still sent. */
     public void mute(boolean value) {
         muted = value;
     }
@@ -102,20 +106,20 @@ public final class ReplyBuffer implements ReplySink {
         return overflowed;
     }
 
-    /** Moves everything into a Netty buffer. */
+    /** Moves all buffered bytes into a Netty buffer. */
     public void drainTo(ByteBuf out) {
         out.writeBytes(bytes, 0, length);
         clear();
     }
 
-    /** Passes on the first word of each error among the replies. */
+    /** Passes the code of each buffered error reply to a consumer. */
     public void errors(Consumer<String> codes) {
         for (int i = 0; i < errors.size(); i++) {
             codes.accept(errors.get(i).code);
         }
     }
 
-    /** Discards everything. */
+    /** Discards all buffered replies. */
     public void clear() {
         errors.clear();
         length = 0;
@@ -305,7 +309,10 @@ public final class ReplyBuffer implements ReplySink {
         }
     }
 
-    /** With a line break, the author of the text could forge the next reply. */
+    /**
+     * Writes a one-line reply. Line breaks are replaced by spaces, because they would let the author of the text forge
+     * the next reply.
+     */
     private boolean line(char type, String text) {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
         if (!room(utf8.length + 3L, 0)) {
@@ -341,11 +348,11 @@ public final class ReplyBuffer implements ReplySink {
     }
 
     /**
-     * Called once for each part of a reply.
+     * Makes space for one part of a reply, and tracks where the reply ends. Must be called once for each part.
      *
-     * @param more bytes of the part, at most
-     * @param elements how many it announces
-     * @return whether to write it
+     * @param more the maximum size of the part, in bytes
+     * @param elements the number of elements that the part announces, if it is an aggregate's header
+     * @return whether to write the part
      */
     private boolean room(long more, long elements) {
         if (isMuted() || overflowed) {
@@ -405,7 +412,7 @@ public final class ReplyBuffer implements ReplySink {
         bytes = Arrays.copyOf(bytes, (int) Math.max(needed, Math.min(roomy, most)));
     }
 
-    /** How many bytes there is memory for. Some is left for the replies that follow a long one. */
+    /** The number of bytes for which there is memory, less a reserve for the replies that follow a large reply. */
     private long free() {
         return Math.min(room.getAsLong(), LARGEST_ARRAY) - KEPT;
     }

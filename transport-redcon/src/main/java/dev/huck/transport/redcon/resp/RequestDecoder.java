@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decodes commands: RESP arrays of bulk strings, and inline commands. The result does not depend on how the stream is
- * divided into reads. It accepts, ignores and refuses what Redis does, with the same errors.
+ * divided into reads. The decoder accepts, ignores and rejects the same input as Redis, with the same errors.
  *
  * <p>Bytes are copied once, from the socket's buffer into an array that the commands share. Only a command that spans
- * several reads is copied again. Memory grows with what has arrived, not with what was announced.
+ * several reads is copied again. Memory grows with the bytes that have arrived, not with the length that was announced.
  *
  * <p>Used by the connection's thread only. Must not be used after a {@link ProtocolException}.
  */
@@ -22,10 +22,10 @@ public final class RequestDecoder {
     /** The longest line: an inline command, or the header of an array or of a bulk string. Redis's limit. */
     static final int LINE_LIMIT = 64 << 10;
 
-    /** The longest bulk string that Redis accepts. Longer ones get exactly its error. */
+    /** The longest bulk string that Redis accepts. Longer strings get the same error as in Redis. */
     private static final int REDISS_LIMIT = 512 << 20;
 
-    /** An array for the arguments is allocated up to this size. Beyond it, the array grows as they arrive. */
+    /** The array of argument positions is preallocated for at most this many arguments, and grows as more arrive. */
     private static final int ARGUMENTS_AT_FIRST = 64;
 
     /** The limits for clients that have not logged in, as in Redis. */
@@ -47,7 +47,10 @@ public final class RequestDecoder {
     private int position;
     private int end;
 
-    /** Up to here, the current line has no end. Avoids searching again when data arrives in small pieces. */
+    /**
+     * The position up to which the current line has been searched for its end. Avoids searching again when data arrives
+     * in small pieces.
+     */
     private int searched;
 
     /** Missing elements of the current array; 0 between commands. */
@@ -65,7 +68,9 @@ public final class RequestDecoder {
         this.maxCommandBytes = maxCommandBytes;
     }
 
-    /** Sets whether only what it takes to log in is accepted from now on. */
+    /**
+     * Sets whether the limits for unauthenticated clients apply, which admit only short commands such as {@code AUTH}.
+     */
     public void onlyShort(boolean value) {
         onlyShort = value;
     }
@@ -119,7 +124,7 @@ public final class RequestDecoder {
         bulk = -1;
     }
 
-    /** Takes back all data after the last returned command, as it was received. */
+    /** Removes and returns the raw bytes after the last returned command. */
     public byte[] takeRest() {
         byte[] rest = Arrays.copyOfRange(buffer, start, end);
         clear();
@@ -127,8 +132,8 @@ public final class RequestDecoder {
     }
 
     /**
-     * Copies a short partial command, so that it does not keep the memory of the complete commands before it. Call
-     * between reads.
+     * Copies a short partial command into its own array, so that it does not retain the memory of the complete commands
+     * before it. Call between reads.
      */
     public void trim() {
         if (midway() && start > end - start) {
@@ -146,7 +151,7 @@ public final class RequestDecoder {
         return midway() ? (int) Math.min(Integer.MAX_VALUE, buffer.length + 4L * bounds.length) : 0;
     }
 
-    /** Bytes of memory that it would hold after this many more bytes. */
+    /** The bytes of memory that the decoder would hold after appending this many more bytes. */
     public int heldWith(int length) {
         return fits(length) ? held() : (int) Math.min(Integer.MAX_VALUE, capacity(length) + 4L * bounds.length);
     }
@@ -198,8 +203,8 @@ public final class RequestDecoder {
     }
 
     /**
-     * Grows the array by a factor, so that a long command is copied only a few times, but not beyond the command's end
-     * if that is known.
+     * Computes the new capacity. The array grows by a factor, so that a long command is copied only a few times, but
+     * not beyond the command's end if that is known.
      */
     private int capacity(int length) {
         int kept = end - start;
@@ -273,7 +278,7 @@ public final class RequestDecoder {
         if (onlyShort && length > STRANGERS_BYTES) {
             throw new ProtocolException("unauthenticated bulk length");
         }
-        // The limit applies to the whole command, as nothing else limits many long arguments.
+        // The limit applies to the whole command, because a limit per argument would allow many long arguments.
         if (length > maxCommandBytes - (position - start)) {
             throw new ProtocolException(
                     "invalid bulk length: this node takes commands of " + maxCommandBytes + " bytes (--max-command)");
@@ -299,7 +304,7 @@ public final class RequestDecoder {
         return command;
     }
 
-    /** Returns where the current line ends; -1 if its end, {@code \r} and the byte after it, has not arrived. */
+    /** Returns where the current line ends; -1 if the line's terminator has not fully arrived. */
     private int lineEnd(char mark, String tooLong) throws ProtocolException {
         int limit = Math.min(end, position + LINE_LIMIT + 1);
         for (int i = Math.max(position, searched); i < limit; i++) {

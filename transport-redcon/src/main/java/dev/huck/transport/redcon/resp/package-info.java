@@ -1,2 +1,2 @@
-/** The Redis protocol: requests are decoded, replies encoded. */
+/** The Redis protocol (RESP): decoding requests and encoding replies. */
 package dev.huck.transport.redcon.resp;

@@ -8,15 +8,14 @@ import java.util.List;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 
-/** Finds the protocols on the module path or class path. */
+/** Loads the {@code Protocol} plug-ins from the module path or class path. */
 public final class Protocols {
     private Protocols() {}
 
     /**
-     * Returns all of them, in the order of their names: should two recognise the same client, it is always served by the
-     * same one.
+     * Returns all protocols, sorted by name, so that the same protocol always wins if two recognise the same client.
      *
-     * @throws HuckException.StartFailed if one can't be loaded
+     * @throws HuckException.StartFailed if a protocol can't be loaded
      */
     public static List<Protocol> find() {
         List<Protocol> found = new ArrayList<>();
@@ -30,7 +29,7 @@ public final class Protocols {
     }
 
     private static ServiceLoader<Protocol> load() {
-        // If the application has its own module layer, that layer finds more than the class loader.
+        // If the application has its own module layer, that layer finds more protocols than the class loader.
         ModuleLayer layer = Protocols.class.getModule().getLayer();
         return layer == null || layer == ModuleLayer.boot()
                 ? ServiceLoader.load(Protocol.class)

@@ -9,30 +9,33 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells by a client's first bytes which protocol it speaks. One per connection, used by its event loop. */
+/**
+ * Detects from a client's first bytes which protocol the client speaks. Each connection has its own detector, used on
+ * its event loop.
+ */
 public final class Recognition {
     private static final Logger log = LoggerFactory.getLogger(Recognition.class);
 
-    /** A protocol that can't tell by this many bytes is not the client's. */
+    /** A protocol that is still undecided after this many bytes is ruled out. */
     private static final int MOST = 4 << 10;
 
-    /** Those that the client may still speak. */
+    /** The protocols that have not been ruled out yet. */
     private List<Protocol> candidates;
 
     public Recognition(List<Protocol> protocols) {
         this.candidates = protocols;
     }
 
-    /** Whether more bytes may tell more. */
+    /** Whether more bytes may still identify a protocol. */
     public boolean isOpen() {
         return !candidates.isEmpty();
     }
 
     /**
-     * Looks at what the client has sent.
+     * Matches the client's first bytes against the remaining protocols.
      *
-     * @param start all of its bytes so far, at least one
-     * @return the client's protocol; null if none is recognised, or none yet
+     * @param start all bytes received so far, at least one
+     * @return the client's protocol; null if no protocol has recognised the bytes so far
      */
     public @Nullable Protocol of(ByteBuf start) {
         if (candidates.isEmpty()) {
@@ -53,7 +56,10 @@ public final class Recognition {
         return null;
     }
 
-    /** A protocol that fails here must not keep others from their clients. */
+    /**
+     * Asks one protocol. An exception counts as no match, so that a faulty protocol does not lock out the clients of
+     * other protocols.
+     */
     private static Match match(Protocol protocol, ByteBuf start, int length) {
         try {
             return protocol.match(start.nioBuffer(start.readerIndex(), length).asReadOnlyBuffer());

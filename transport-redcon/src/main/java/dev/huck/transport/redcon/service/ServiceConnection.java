@@ -14,7 +14,9 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/** A client's connection as its service sees it. Thread-safe. */
+/**
+ * The connection of a client that speaks a protocol other than RESP, as the protocol's handler sees it. Thread-safe.
+ */
 final class ServiceConnection implements ByteConnection {
     private final ClientSocket socket;
     private final Gateway gateway;
@@ -23,15 +25,15 @@ final class ServiceConnection implements ByteConnection {
     private volatile boolean reading = true;
     private volatile boolean ended;
 
-    /** Guarded by this, as is {@link #closed}. */
+    /** Guarded by this object's lock, as is {@link #closed}. */
     private @Nullable Client client;
 
     private boolean closed;
 
     /**
-     * Creates the connection.
+     * Wraps a client's socket for a protocol's handler.
      *
-     * @param opener opens its client of the node
+     * @param opener opens the in-process client that acts for this connection
      * @param changed runs on the event loop after reading has resumed or {@link #isEnded} has changed
      */
     ServiceConnection(ClientSocket socket, Gateway gateway, Supplier<Client> opener, Runnable changed) {
@@ -80,13 +82,16 @@ final class ServiceConnection implements ByteConnection {
             return;
         }
         ByteBuffer source = bytes.duplicate();
-        synchronized (socket) { // the outbox takes bytes of one thread at a time
+        synchronized (socket) { // the output buffer accepts bytes from one thread at a time
             socket.outbox().add(source.remaining(), target -> target.writeBytes(source));
             socket.outbox().sendSoon();
         }
     }
 
-    /** Also false after the end: nobody reads any more, and a service that writes while this is true has to stop. */
+    /**
+     * Also returns false once the connection has ended, so that a service that writes in a loop while this is true
+     * stops.
+     */
     @Override
     public boolean isWritable() {
         return !ended && socket.isOpen() && socket.outbox().isRead();
@@ -119,7 +124,7 @@ final class ServiceConnection implements ByteConnection {
         return ended;
     }
 
-    /** The connection is closed, and with it the client of this node. */
+    /** Called when the connection has been closed; closes its in-process client too. */
     void closed() {
         Client opened;
         synchronized (this) {
@@ -127,7 +132,7 @@ final class ServiceConnection implements ByteConnection {
             opened = client;
         }
         if (opened != null) {
-            opened.close(); // not under the lock, as it completes what the service waits for
+            opened.close(); // outside the lock, because closing completes futures that the service waits for
         }
     }
 }

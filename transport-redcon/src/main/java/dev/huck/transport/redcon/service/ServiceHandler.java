@@ -17,7 +17,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes what a client sends to its service. Event loop only. */
+/**
+ * The Netty handler for a client of a protocol other than RESP: passes the client's bytes to the protocol's
+ * {@code ByteHandler}, called the service. Used only on the event loop.
+ */
 public final class ServiceHandler extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(ServiceHandler.class);
 
@@ -27,7 +30,7 @@ public final class ServiceHandler extends ChannelInboundHandlerAdapter {
     private final Function<ByteConnection, ByteHandler> opener;
     private ByteHandler service = bytes -> {};
 
-    /** What was read although the service has paused reading. */
+    /** Input that was read although the service has paused reading. */
     private final ArrayDeque<ByteBuf> early = new ArrayDeque<>();
 
     private boolean inputEnded;
@@ -35,11 +38,11 @@ public final class ServiceHandler extends ChannelInboundHandlerAdapter {
     private boolean failed;
 
     /**
-     * Creates the handler.
+     * Creates the handler for one connection.
      *
-     * @param stopped whether clients are no longer served
+     * @param stopped returns whether the node has stopped serving clients
      * @param opener opens the service
-     * @param client opens the client by which the service sends commands
+     * @param client opens the in-process client through which the service sends commands
      */
     public ServiceHandler(
             ClientSocket socket,
@@ -55,7 +58,7 @@ public final class ServiceHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        socket.read(true); // the engine may have paused it before a take-over
+        socket.read(true); // the engine may have paused reading before a takeover
         socket.outbox().whenRead(this::writable);
         call(() -> service = opener.apply(connection));
     }
@@ -65,8 +68,8 @@ public final class ServiceHandler extends ChannelInboundHandlerAdapter {
         early.add((ByteBuf) message);
         pass();
         if (!early.isEmpty()) {
-            // Only now. Most services pause for each request, and few clients send the next one before they have a
-            // reply.
+            // Pause the socket only when input piles up. Most services pause for each request, and few clients send the
+            // next request before the reply.
             socket.read(false);
         }
     }
@@ -84,17 +87,17 @@ public final class ServiceHandler extends ChannelInboundHandlerAdapter {
             }
         }
         if (early.isEmpty() && inputEnded && connection.isReading() && !connection.isEnded()) {
-            // A client that only closes its sending side can't be told from one that is gone.
+            // A client that has only closed its sending side can't be distinguished from a client that has gone.
             connection.close();
         }
     }
 
-    /** Whether what the client sends is discarded. */
+    /** Whether the client's input is discarded. */
     private boolean isOver() {
         return failed || connection.isEnded() || stopped.getAsBoolean();
     }
 
-    /** The service has paused or resumed reading, or ended the connection. */
+    /** Called when the service has paused or resumed reading, or ended the connection. */
     private void update() {
         socket.read(connection.isReading() || connection.isEnded());
         if (connection.isEnded() && !ending && socket.isOpen()) {
@@ -104,7 +107,7 @@ public final class ServiceHandler extends ChannelInboundHandlerAdapter {
         pass();
     }
 
-    /** Calls the service. Its mistakes end this connection, and no other. */
+    /** Calls the service. An exception from the service closes only this connection. */
     private void call(Runnable action) {
         try {
             action.run();
@@ -118,7 +121,7 @@ public final class ServiceHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void writable() {
-        if (connection.isWritable()) { // and not closed meanwhile
+        if (connection.isWritable()) { // false if the connection was closed meanwhile
             call(service::writable);
         }
     }
@@ -145,7 +148,7 @@ public final class ServiceHandler extends ChannelInboundHandlerAdapter {
         early.forEach(ByteBuf::release);
         early.clear();
         call(service::closed);
-        connection.closed(); // last, so that the service can still send a command of farewell
+        connection.closed(); // last, so that the service can still send a final command
     }
 
     @Override

@@ -1,2 +1,5 @@
-/** Connections of clients that speak something else than RESP: told apart by their first bytes, or handed over by a command. */
+/**
+ * Connections of clients that speak a protocol other than RESP, either detected from their first bytes or handed over
+ * by a command.
+ */
 package dev.huck.transport.redcon.service;

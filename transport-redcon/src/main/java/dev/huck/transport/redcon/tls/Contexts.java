@@ -15,11 +15,14 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
-/** How connections in both directions are encrypted while the certificates stay the same. */
+/** The TLS contexts for incoming and outgoing connections, built from one set of certificates. */
 record Contexts(Identity identity, SslContext accepting, SslContext connecting) {
     private static final String[] VERSIONS = {"TLSv1.3", "TLSv1.2"};
 
-    /** Netty's own choice also has suites without authenticated encryption or forward secrecy. */
+    /**
+     * The allowed cipher suites. Netty's defaults also include suites without authenticated encryption or forward
+     * secrecy.
+     */
     private static final List<String> SUITES = List.of(
             "TLS_AES_256_GCM_SHA384",
             "TLS_AES_128_GCM_SHA256",
@@ -35,8 +38,8 @@ record Contexts(Identity identity, SslContext accepting, SslContext connecting) 
         X509Certificate[] chain = identity.chain().toArray(X509Certificate[]::new);
         return new Contexts(
                 identity,
-                // Whether a connection is a node's shows after the handshake, so a certificate is asked for, not
-                // required.
+                // Whether a connection comes from a peer is known only after the handshake, so a client certificate is
+                // requested but not required.
                 common(SslContextBuilder.forServer(identity.key(), chain), identity)
                         .clientAuth(ClientAuth.OPTIONAL)
                         .build(),
@@ -56,13 +59,16 @@ record Contexts(Identity identity, SslContext accepting, SslContext connecting) 
         return builder.protocols(VERSIONS).ciphers(SUITES, SupportedCipherSuiteFilter.INSTANCE);
     }
 
-    /** For a client of other nodes. It has no certificate, so that it is never taken for a node. */
+    /**
+     * Returns a context for connecting to other nodes as an ordinary client. It presents no certificate, so the
+     * connection is never taken for a peer's.
+     */
     SSLContext anonymous() throws SSLException {
         SslContextBuilder builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
         return ((JdkSslContext) common(builder, identity).build()).context();
     }
 
-    /** Who encrypts: Netty takes BoringSSL if it is there. */
+    /** The TLS implementation in use: Netty chooses BoringSSL if it is on the path. */
     SslProvider provider() {
         return SslContext.defaultServerProvider();
     }

@@ -9,12 +9,12 @@ import java.security.cert.CertificateNotYetValidException;
 import java.util.Locale;
 import java.util.Set;
 
-/** Says in words that help why TLS with the other side has failed. */
+/** Converts a TLS failure into a message that tells the operator what to fix. */
 final class Explanation {
-    /** The alerts by which a side refuses a certificate, as numbers. */
+    /** The numbers of the TLS alerts with which the other side rejects a certificate. */
     private static final Set<Integer> REFUSALS = Set.of(42, 43, 44, 45, 46, 48, 116);
 
-    /** The same as engines name them. */
+    /** The names of the same alerts, as TLS implementations put them into exception messages. */
     private static final Set<String> REFUSALS_IN_WORDS = Set.of(
             "bad_certificate",
             "unsupported_certificate",
@@ -27,10 +27,10 @@ final class Explanation {
     private Explanation() {}
 
     /**
-     * Returns a sentence about the other side, without its subject.
+     * Describes a failure as a clause about the other side, such as "it does not speak TLS".
      *
-     * @param alert the number of an alert that it sent; -1 for none
-     * @param own who this node says it is
+     * @param alert the number of the alert that the other side sent; -1 for none
+     * @param own this node's certificate and key
      */
     static String of(Throwable failure, int alert, Identity own) {
         Throwable cause = failure;

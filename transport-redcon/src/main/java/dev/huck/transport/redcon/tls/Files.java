@@ -7,13 +7,13 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** What the three files of TLS contain at one moment. */
+/** The contents of the certificate, key and CA files, as read at one time. */
 record Files(Pem cert, Pem key, @Nullable Pem ca) {
 
     /**
-     * Reads them.
+     * Reads the files that the options name.
      *
-     * @param options with a certificate and a key
+     * @param options options that name a certificate and a key
      */
     static Files read(Options options) throws IOException {
         Path ca = options.tlsCa().orElse(null);
@@ -23,7 +23,7 @@ record Files(Pem cert, Pem key, @Nullable Pem ca) {
                 ca == null ? null : Pem.read(ca));
     }
 
-    /** Whether the contents are the same; times and links don't matter. */
+    /** Whether the files' contents are the same; modification times and symbolic links are ignored. */
     boolean sameAs(Files other) {
         return Arrays.equals(cert.content(), other.cert.content())
                 && Arrays.equals(key.content(), other.key.content())

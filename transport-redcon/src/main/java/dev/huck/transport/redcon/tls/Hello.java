@@ -5,30 +5,30 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 
-/** The first bytes of a connection that speaks TLS. */
+/** Inspects the first bytes of a connection for a TLS ClientHello. */
 public final class Hello {
-    /** The type of a record with a handshake message. No text starts with it. */
+    /** The type of a TLS record with a handshake message. No text starts with this byte. */
     private static final int HANDSHAKE = 0x16;
 
     private static final int HEADER = 5;
     private static final int LONGEST = 1 << 14;
 
-    /** What nodes say that they speak inside TLS (ALPN). */
+    /** The application protocol name (ALPN) with which nodes identify their connections. */
     static final String PEER = "huck-peer";
 
-    /** The name as the hello contains it, after its length. */
+    /** The ALPN name as the ClientHello encodes it, with a length prefix. */
     private static final ByteBuf OFFER = Unpooled.unreleasableBuffer(
             Unpooled.wrappedBuffer(new byte[] {(byte) PEER.length()}, PEER.getBytes(StandardCharsets.US_ASCII))
                     .asReadOnly());
 
     private Hello() {}
 
-    /** Whether this is TLS. */
+    /** Whether the bytes begin with a TLS handshake record. */
     public static boolean begins(ByteBuf in) {
         return in.getByte(in.readerIndex()) == HANDSHAKE;
     }
 
-    /** Whether the whole first record is there, or it can't become one. */
+    /** Whether the first TLS record has fully arrived, or announces an invalid length. */
     public static boolean isWhole(ByteBuf in) {
         if (in.readableBytes() < HEADER) {
             return false;
@@ -38,7 +38,8 @@ public final class Hello {
     }
 
     /**
-     * Whether the other side claims to be a node. Anybody can: it only decides whose handshake waits for whose.
+     * Whether the ClientHello claims to come from a node. Anybody can claim that; the claim only selects the thread
+     * that runs the handshake.
      */
     public static boolean isPeers(ByteBuf in) {
         return ByteBufUtil.indexOf(OFFER.duplicate(), in) >= 0;

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * This node's certificate, and the authorities that it trusts.
+ * This node's private key and certificate chain, and the certificate authorities that the node trusts.
  *
- * @param chain the node's certificate, followed by those that issued it
- * @param authorities those whose certificates are accepted; empty for those that the JDK trusts
+ * @param chain the node's certificate, followed by the certificates of its issuers
+ * @param authorities the trusted certificate authorities; empty for the JDK's default authorities
  */
 record Identity(PrivateKey key, List<X509Certificate> chain, List<X509Certificate> authorities) {
     private static final DateTimeFormatter MINUTE =
@@ -29,7 +29,7 @@ record Identity(PrivateKey key, List<X509Certificate> chain, List<X509Certificat
                 ca == null ? List.of() : ca.certificates());
     }
 
-    /** The certificate in words, for logs. */
+    /** Describes the certificate for logs. */
     @Override
     public String toString() {
         X509Certificate own = chain.get(0);

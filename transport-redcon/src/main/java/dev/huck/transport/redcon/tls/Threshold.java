@@ -11,16 +11,18 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sits between the socket and what decrypts it, for two things that would be lost.
+ * Sits between the socket and Netty's TLS handler, to preserve two things that the handler would lose: a plaintext
+ * alert, and the input before an early half-close.
  *
- * <p>OpenSSL's clients refuse a certificate with an alert that is not encrypted, although it should be by then. TLS engines
- * report something else.
+ * <p>OpenSSL's clients reject a certificate with a plaintext alert, although the alert should be encrypted at that
+ * point. TLS engines then report a different error, so this filter records the alert.
  *
- * <p>A client may send commands and the end of its side while its handshake is still computed on another thread. At the end,
- * Netty's handler would drop what it has not decrypted. So the end waits for that thread.
+ * <p>A client may send commands and half-close while its handshake is still running on another thread. On the
+ * half-close, Netty's handler would drop the input that it has not decrypted yet. So this filter delays the half-close
+ * event until the handshake tasks are done.
  */
 final class Threshold extends ChannelInboundHandlerAdapter implements Executor {
-    /** The alert of a side that ends the connection for reasons of its own. */
+    /** The number of the alert {@code close_notify}, with which a side closes the connection in an orderly way. */
     static final int CLOSE = 0;
 
     private static final int ALERT = 0x15;
@@ -33,9 +35,9 @@ final class Threshold extends ChannelInboundHandlerAdapter implements Executor {
     private @Nullable Object end;
 
     /**
-     * Creates the handler of a connection.
+     * Creates the filter for one connection.
      *
-     * @param handshakes runs what this executor is given
+     * @param handshakes runs the handshake tasks that are submitted to this filter
      */
     Threshold(Channel channel, Executor handshakes) {
         this.channel = channel;
@@ -61,7 +63,7 @@ final class Threshold extends ChannelInboundHandlerAdapter implements Executor {
     public void execute(Runnable task) {
         computing.incrementAndGet();
         handshakes.execute(() -> {
-            task.run(); // also lets the event loop go on decrypting, before the next task there
+            task.run(); // the task also makes the event loop resume decrypting, before the callback below runs
             try {
                 channel.eventLoop().execute(this::computed);
             } catch (RejectedExecutionException e) {

@@ -30,21 +30,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Encrypts connections. A handshake takes milliseconds of processor time, so it runs on a thread of its own; those of nodes
- * and of clients on different ones, so that a rush of clients does not keep nodes apart.
+ * Sets up TLS on connections, and reloads the certificates when their files change. A handshake takes milliseconds of
+ * processor time, so it runs outside the I/O threads. Peers and clients have separate handshake threads, so that a
+ * burst of clients does not delay the links between nodes.
  */
 public final class Tls implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Tls.class);
 
-    /** The certificate that this node has shown on a connection. */
+    /** The certificate that this node has presented on a connection. */
     private static final AttributeKey<Certificate> SHOWN = AttributeKey.valueOf(Tls.class, "shown");
 
-    /** What has accepted a connection. */
+    /** The instance that set up TLS on an accepted connection. */
     private static final AttributeKey<Tls> ACCEPTED_BY = AttributeKey.valueOf(Tls.class, "accepted by");
 
     private static final long LOOK_EVERY_MILLIS = 1000;
 
-    /** How long a closing connection may take to send the rest. */
+    /** How long a closing connection may take to send its remaining output. */
     private static final long FLUSH_MILLIS = 1000;
 
     private final Options options;
@@ -56,13 +57,16 @@ public final class Tls implements AutoCloseable {
 
     private volatile Contexts contexts;
 
-    /** What the files contained when these were made. Guarded by this, as are the next two. */
+    /**
+     * The file contents from which the current contexts were built. Guarded by this object's lock, as are the next two
+     * fields.
+     */
     private Files used;
 
-    /** What was wrong at the last look. */
+    /** The problem that the previous check of the files found; null for none. */
     private @Nullable String suspected;
 
-    /** What was logged last. */
+    /** The problem that was logged last; null once the files are usable again. */
     private @Nullable String told;
 
     private Tls(Options options, Files files, Contexts contexts) {
@@ -72,11 +76,11 @@ public final class Tls implements AutoCloseable {
     }
 
     /**
-     * Reads the certificates and begins to watch their files.
+     * Reads the certificates, and starts polling their files for changes.
      *
-     * @param options with a certificate and a key
+     * @param options options that name a certificate and a key
      * @throws IOException if a file can't be read
-     * @throws GeneralSecurityException if its content can't be used
+     * @throws GeneralSecurityException if a file's content is not usable
      */
     public static Tls open(Options options) throws IOException, GeneralSecurityException {
         Files files = Files.read(options);
@@ -96,8 +100,8 @@ public final class Tls implements AutoCloseable {
     }
 
     /**
-     * Uses new certificates if the files have changed. Of two files that belong together one changes first: what is wrong now
-     * may be right at the next look, so it is only logged then.
+     * Switches to new certificates if the files have changed. The certificate and its key are not replaced at the same
+     * instant, so a problem is logged only if the next check finds it too.
      */
     public synchronized void look() {
         String wrong = renew();
@@ -108,11 +112,11 @@ public final class Tls implements AutoCloseable {
         suspected = wrong;
     }
 
-    /** Returns what is wrong with the files; null for nothing. */
+    /** Reloads the files if they have changed. Returns the problem with the files; null if there is none. */
     private @Nullable String renew() {
         try {
             Files files = Files.read(options);
-            // The contents count: a file may be replaced by a link to another folder, or written again as it was.
+            // Compare the contents: a file may be replaced by a link to another folder, or rewritten unchanged.
             if (!files.sameAs(used)) {
                 contexts = Contexts.of(Identity.of(files));
                 used = files;
@@ -126,10 +130,10 @@ public final class Tls implements AutoCloseable {
     }
 
     /**
-     * Decrypts what arrives on an accepted connection from now on.
+     * Installs the TLS handlers on an accepted connection.
      *
      * @param next the handler that gets the decrypted bytes
-     * @param isPeer whether it claims to be a node's
+     * @param isPeer whether the connection claims to come from a node
      */
     public void accept(ChannelHandlerContext next, boolean isPeer) {
         Contexts current = contexts;
@@ -151,7 +155,8 @@ public final class Tls implements AutoCloseable {
                         current.identity());
             }
         });
-        // The client may have ended only its own direction. After what it sent before, which is still being passed on.
+        // A close_notify may close only the client's direction. Report it as a half-close, after the earlier input that
+        // is still being delivered.
         ChannelHandlerContext decrypted = pipeline.context(handler);
         handler.sslCloseFuture().addListener(ended -> {
             if (ended.isSuccess()) {
@@ -173,21 +178,24 @@ public final class Tls implements AutoCloseable {
     }
 
     /**
-     * Encrypts a connection to another node.
+     * Starts TLS on an outgoing connection to another node.
      *
-     * @param host the name or address that its certificate must contain
+     * @param host the name or address that the other node's certificate must contain
      * @return the handler, which has begun the handshake
      */
     public SslHandler connect(Channel channel, String host, int port) {
         SslHandler handler = contexts.connecting().newHandler(channel.alloc(), host, port, peers);
         SSLParameters parameters = handler.engine().getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS"); // Netty 4.1 checks no names by itself
+        parameters.setEndpointIdentificationAlgorithm("HTTPS"); // Netty 4.1 does not verify host names by default
         handler.engine().setSSLParameters(parameters);
         channel.pipeline().addFirst(handler);
         return handler;
     }
 
-    /** Returns how to reach other nodes on behalf of an accepted connection's client; empty without TLS. */
+    /**
+     * Returns a TLS context for connecting to other nodes on behalf of an accepted connection's client; empty without
+     * TLS.
+     */
     public static Optional<SSLContext> toMembers(Channel accepted) {
         Tls tls = accepted.attr(ACCEPTED_BY).get();
         try {
@@ -197,12 +205,15 @@ public final class Tls implements AutoCloseable {
         }
     }
 
-    /** Says why a connection to another node has failed, about that node. */
+    /** Describes why a connection to another node has failed, as a clause about that node. */
     public String reason(Throwable cause) {
         return Explanation.of(cause, -1, contexts.identity());
     }
 
-    /** Whether the other side of an encrypted connection has shown a certificate. It was checked if so. */
+    /**
+     * Whether the other side of a TLS connection has presented a certificate. The handshake has verified any such
+     * certificate.
+     */
     public static boolean isCertified(Channel channel) {
         return othersCertificate(channel) != null;
     }
@@ -217,10 +228,11 @@ public final class Tls implements AutoCloseable {
     }
 
     /**
-     * Identifies the certificate that the accepting side has shown, so that nobody can pass on what is said inside.
+     * Returns the fingerprint of the accepting side's certificate. The peer handshake includes it in its proofs, so
+     * that a man in the middle can't relay them.
      *
-     * @param accepted whether this is that side
-     * @return its hash; empty without TLS
+     * @param accepted whether this node is the accepting side
+     * @return the certificate's SHA-256 hash; empty without TLS
      */
     public static byte[] fingerprint(Channel channel, boolean accepted) {
         Certificate shown = accepted ? channel.attr(SHOWN).get() : othersCertificate(channel);

@@ -1,2 +1,2 @@
-/** TLS for connections in both directions: certificates and their files, handshakes, and why one has failed. */
+/** TLS for incoming and outgoing connections: certificates and their files, handshakes, and error messages. */
 package dev.huck.transport.redcon.tls;

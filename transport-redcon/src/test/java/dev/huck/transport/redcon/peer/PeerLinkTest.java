@@ -81,7 +81,7 @@ class PeerLinkTest {
         try (Served receiver = new Served()) {
             send(receiver, Lane.CONTROL, bytes("first"));
             assertEquals("first", text(next(receiver)));
-            // Else all of it might arrive before this thread has sent the heartbeat.
+            // Block the large frame, which might otherwise arrive before this thread has sent the heartbeat.
             CountDownLatch read = new CountDownLatch(1);
             receiver.engine.longFrames = read;
             send(receiver, Lane.APPEND, new byte[70_000_000]);
@@ -133,7 +133,7 @@ class PeerLinkTest {
         try (Served again = new Served(Served.options().address(address), true)) {
             await().until(() -> {
                 sender.transport.send(address, Lane.CONTROL, bytes("after"));
-                byte[] frame = again.engine.frames.poll(); // one from the outage may have waited for the connection
+                byte[] frame = again.engine.frames.poll(); // a frame from the outage may have been queued for the new connection
                 return frame != null && text(frame).equals("after");
             });
             await().until(() -> logged(Level.INFO) == 1);
@@ -161,14 +161,14 @@ class PeerLinkTest {
     @Test
     void anOutageIsLoggedOnceHoweverLongItLasts() throws Exception {
         try (Socket deaf = new Socket()) {
-            deaf.bind(new InetSocketAddress("127.0.0.1", 0)); // keeps the port from others, and does not listen
+            deaf.bind(new InetSocketAddress("127.0.0.1", 0)); // reserves the port without listening on it
             String nobody = "127.0.0.1:" + deaf.getLocalPort();
             sender.transport.send(nobody, Lane.CONTROL, bytes("x"));
             await().until(() -> logged(Level.WARN) > 0);
             long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(700);
             while (System.nanoTime() < end) {
                 sender.transport.send(nobody, Lane.CONTROL, bytes("x"));
-                Thread.sleep(5); // a heartbeat's pace: several attempts fall into the time
+                Thread.sleep(5); // paces the frames like heartbeats, so that several connection attempts occur
             }
             assertEquals(List.of(Level.WARN), levels());
             assertTrue(logged.list.get(0).getFormattedMessage().startsWith("can't reach peer " + nobody + ": "));
@@ -220,7 +220,7 @@ class PeerLinkTest {
                 });
                 assertTrue(logged.list.get(0).getFormattedMessage().contains("acknowledges nothing"));
                 accepted.setSoTimeout(30_000);
-                accepted.getInputStream().readAllBytes(); // ends, as the link was closed
+                accepted.getInputStream().readAllBytes(); // returns because the link was closed
             }
         } finally {
             resolver.close();
@@ -239,7 +239,7 @@ class PeerLinkTest {
             }
             try (Socket accepted = other.accept()) {
                 DataInputStream in = new DataInputStream(accepted.getInputStream());
-                in.readInt(); // the greeting: the link is up and fills
+                in.readInt(); // the greeting shows that the link is connected and sending
                 sender.transport.send(address, Lane.APPEND, new byte[2]);
                 List<Integer> lengths = new ArrayList<>();
                 for (int i = 0; i < 13; i++) {
@@ -251,7 +251,7 @@ class PeerLinkTest {
         }
     }
 
-    /** Else a node that takes in a long command hears no heartbeat, and elects somebody else. */
+    /** Otherwise a node that is processing a large command would miss heartbeats, and start an election. */
     @Test
     void aFrameThatTheEngineTakesLongToReadHoldsUpNobodyButItsOwnLane() throws Exception {
         try (Served receiver = new Served()) {
@@ -302,7 +302,7 @@ class PeerLinkTest {
         assertEquals(
                 "",
                 sender.connect().send(greeting + "\u00ff\u00ff\u00ff\u00ffx").rest());
-        assertEquals("\u0006", patient.read(1), "what has arrived is acknowledged");
+        assertEquals("\u0006", patient.read(1), "a partial frame must be acknowledged");
     }
 
     @Test
@@ -362,7 +362,7 @@ class PeerLinkTest {
     }
 
     private List<Level> levels() {
-        synchronized (logged) { // as it is while something is added
+        synchronized (logged) { // the appender holds the same lock while it adds an event
             return logged.list.stream().map(ILoggingEvent::getLevel).toList();
         }
     }

@@ -24,11 +24,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A peer's name may stand for several places, for none yet, or for one that the peer has left. */
+/** Tests links to a peer whose host name resolves to several addresses, to none yet, or to an outdated address. */
 @Timeout(60)
 class PeerPlacesTest {
 
-    /** As when the JVM, or a server of names, still knows where a pod was. */
+    /** This happens when the JVM or a name server still caches a pod's old address. */
     @Test
     void aPeerWhoseNameLeadsNowhereIsReachedWhereItSpeaksFrom() throws Exception {
         try (Served moved = at("127.0.0.2");
@@ -44,7 +44,7 @@ class PeerPlacesTest {
         }
     }
 
-    /** A pod's old address may be another pod's by now: that takes what it is sent, and has no use for it. */
+    /** A pod's old address may now belong to another pod, which accepts the connection but discards the frames. */
     @Test
     void whoIsFoundToBeAnotherNodeIsTriedLast() throws Exception {
         IoThreads threads = IoThreads.open();
@@ -79,8 +79,8 @@ class PeerPlacesTest {
             assertEquals(List.of("127.0.0.9:7"), places(served, "127.0.0.9:7"));
             assertEquals(List.of("[::1]:7"), places(served, "[::1]:7"));
             assertTrue(places(served, "localhost:7").contains("127.0.0.1:7"));
-            assertEquals(List.of(), places(served, "nobody.invalid:7"), "not there yet is no error");
-            assertEquals(List.of("nonsense"), places(served, "nonsense"), "said when it is used");
+            assertEquals(List.of(), places(served, "nobody.invalid:7"), "an unresolvable name is not an error");
+            assertEquals(List.of("nonsense"), places(served, "nonsense"), "an invalid address is reported only when it is used");
         }
     }
 
@@ -88,7 +88,9 @@ class PeerPlacesTest {
         return served.transport.places(address).toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 
-    /** What a search tries, in order, with the promise that decides what becomes of it. */
+    /**
+     * The addresses that the connector has tried, in order, each with the promise that decides the attempt's outcome.
+     */
     private final Map<InetSocketAddress, ChannelPromise> tried = new LinkedHashMap<>();
 
     private final List<String> outcome = new ArrayList<>();
@@ -111,12 +113,12 @@ class PeerPlacesTest {
         search.among(List.of(place(1), place(2), place(3)), "?");
         assertEquals(List.of(place(1)), List.copyOf(tried.keySet()));
         pass(249);
-        assertEquals(1, tried.size(), "it gets a moment");
+        assertEquals(1, tried.size(), "the second attempt must wait for the delay");
         pass(1);
         assertEquals(List.of(place(1), place(2)), List.copyOf(tried.keySet()));
         tried.get(place(2)).setSuccess();
         assertEquals(List.of("found"), outcome);
-        assertTrue(!tried.get(place(1)).channel().isOpen(), "nobody needs it any more");
+        assertTrue(!tried.get(place(1)).channel().isOpen(), "the losing attempt must be closed");
         pass(1000);
         assertEquals(2, tried.size());
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The rules of a proof, spoken to a node byte by byte. */
+/** Tests the peer authentication handshake by sending its raw messages to a node. */
 @Timeout(60)
 class ProofTest {
     private static final Options.Builder OPTIONS = Served.options().peerSecret("a secret of nodes");
@@ -102,7 +102,7 @@ class ProofTest {
                 greet(Introduction.of(address, address, address)).rest());
     }
 
-    /** Someone who listens at a peer's address can't return what he was sent. */
+    /** An attacker who listens at a peer's address can't authenticate by reflecting the node's own proof. */
     @Test
     void aListenerThatReturnsTheProofGetsNoFrames() throws Exception {
         try (ServerSocket stranger = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

@@ -28,13 +28,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * netty-codec-redis as a second opinion: what it encodes is decoded here, and the other way round. It has no types of RESP3
- * (as of Netty 4.2), so replies in RESP3 are made only of those that RESP2 has, too.
+ * Cross-checks against netty-codec-redis: requests that it encodes are decoded here, and replies encoded here are
+ * decoded by it. It has no RESP3 types (as of Netty 4.2), so RESP3 replies use only the types that RESP2 also has.
  */
 class NettyCodecTest {
     private static final int SEEDS = 100;
 
-    /** Types of replies that {@link #reply} makes; the first of them are the same in RESP3. */
+    /**
+     * The number of reply types that {@link #reply} generates; the first {@code SAME_TYPES} are encoded identically in
+     * RESP3.
+     */
     private static final int TYPES = 13;
 
     private static final int SAME_TYPES = 6;
@@ -94,7 +97,7 @@ class NettyCodecTest {
         }
     }
 
-    /** A random request in Netty's encoding; what it asks for, if anything, is added to the commands. */
+    /** Encodes a random request with Netty, and adds its command, if it has one, to the list. */
     private ByteBuf request(Random random, List<List<String>> commands) {
         int kind = random.nextInt(10);
         if (kind == 0) {
@@ -115,7 +118,9 @@ class NettyCodecTest {
                 elements.stream().map(NettyCodecTest::bulk).toList()));
     }
 
-    /** Writes a random reply, of one of the first so many types, and returns what {@link #text} has to make of it. */
+    /**
+     * Writes a random reply of one of the first {@code types} types, and returns the expected result of {@link #text}.
+     */
     private static String reply(Random random, ReplyBuffer out, int types, int depth) {
         String word = word(random);
         return switch (random.nextInt(types)) {
@@ -203,7 +208,7 @@ class NettyCodecTest {
                 : array.children().stream().map(NettyCodecTest::text).toList().toString();
     }
 
-    /** Up to eleven characters, one to three bytes each. */
+    /** Returns a random word of up to eleven characters, one to three bytes each. */
     private static String word(Random random) {
         return random.ints(random.nextInt(12), 0, 5)
                 .mapToObj(i -> List.of("a", " ", "*", "\u00e4", "\u20ac").get(i))

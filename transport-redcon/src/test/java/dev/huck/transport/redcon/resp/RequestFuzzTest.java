@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Whatever arrives, in whatever pieces, gives the same commands and the same error, and takes no more memory than it may. Part of
- * {@code bin/huck-fuzz}.
+ * Checks that random input gives the same commands and the same error however it is split, and that the decoder's
+ * memory stays bounded. Part of {@code bin/huck-fuzz}.
  */
 @Tag("fuzz")
 class RequestFuzzTest {
@@ -89,7 +89,7 @@ class RequestFuzzTest {
         return stream.toString();
     }
 
-    /** The commands, and the error if there was one. */
+    /** Returns the decoded commands, followed by the error if there was one. */
     private List<String> decode(boolean isStranger, List<String> pieces) {
         List<String> decoded = new ArrayList<>();
         RequestDecoder decoder = new RequestDecoder(20, LONGEST);
@@ -100,7 +100,7 @@ class RequestFuzzTest {
                 for (Command command = decoder.next(); command != null; command = decoder.next()) {
                     decoded.add(text(command));
                     if (random.nextInt(8) == 0) {
-                        // As when a client is not read from for a while.
+                        // Simulates a pause in reading, which removes the remaining input and appends it again.
                         decoder.append(Unpooled.wrappedBuffer(decoder.takeRest()));
                     }
                 }
@@ -113,7 +113,7 @@ class RequestFuzzTest {
         return decoded;
     }
 
-    /** An inline command has a limit of its own, {@link RequestDecoder#LINE_LIMIT}. */
+    /** An inline command has its own limit, {@link RequestDecoder#LINE_LIMIT}. */
     private static int longestLine(String piece) {
         return Math.max(piece.length(), 4000);
     }
