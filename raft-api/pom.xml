@@ -13,11 +13,11 @@
   <artifactId>raft-api</artifactId>
 
   <name>Huck API</name>
-  <description>What an application and a plug-in are written against.</description>
+  <description>The API for applications, and the interfaces for plug-ins.</description>
 
   <properties>
-    <!-- "exports" would want "requires static transitive org.jspecify", and then nobody without JSpecify could compile
-         against this module. -->
+    <!-- The lint "exports" is off: it demands "requires static transitive org.jspecify", which would force every user
+         of this module to have JSpecify. -->
     <huck.lint>all,-exports</huck.lint>
   </properties>
 

@@ -17,15 +17,15 @@
 
   <properties>
     <test.forks>2</test.forks>
-    <!-- Nothing is exported: its pages are for those who work on it. -->
+    <!-- This module exports nothing, so its javadoc is only for its developers. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>
     <huck.javadoc.internal>true</huck.javadoc.internal>
-    <!-- Every write of Netty returns a future. -->
+    <!-- Every Netty write returns a future, which is often ignored on purpose. -->
     <huck.errorprone.main>-Xep:FutureReturnValueIgnored:OFF</huck.errorprone.main>
-    <!-- Every line of the protocol ends in CR LF: text blocks can't say that well. -->
+    <!-- RESP lines end in CR LF, which text blocks express badly. -->
     <huck.errorprone.test>-Xep:StringConcatToTextBlock:OFF</huck.errorprone.test>
-    <!-- Tests look at what is logged. -->
+    <!-- Tests inspect the transport's log messages. -->
     <huck.test.jvm>--enable-native-access=io.netty.common --add-reads dev.huck.transport.redcon=ch.qos.logback.classic,ch.qos.logback.core</huck.test.jvm>
   </properties>
 
@@ -54,12 +54,12 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
     </dependency>
-    <!-- TLS. Brings the codec, whose artifact has different names in Netty 4.1 and 4.2. -->
+    <!-- For TLS. Also brings the codec module, whose artifact has different names in Netty 4.1 and 4.2. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-handler</artifactId>
     </dependency>
-    <!-- Without them, as on other systems, Java's selectors are used. -->
+    <!-- Netty's native epoll libraries. Without them, as on systems other than Linux, Java's selectors are used. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
@@ -75,7 +75,7 @@
   </dependencies>
 
   <profiles>
-    <!-- In a profile, so that a launcher neither builds nor downloads what only the tests need. -->
+    <!-- Test dependencies are in a profile, so that a launcher neither builds nor downloads them. -->
     <profile>
       <id>tests</id>
       <activation>
@@ -89,13 +89,13 @@
           <artifactId>raft-testkit</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- A second opinion on the protocol. -->
+        <!-- An independent RESP codec, against which the tests cross-check. -->
         <dependency>
           <groupId>io.netty</groupId>
           <artifactId>netty-codec-redis</artifactId>
           <scope>test</scope>
         </dependency>
-        <!-- Certificates. -->
+        <!-- Generates certificates for the tests. -->
         <dependency>
           <groupId>io.netty</groupId>
           <artifactId>netty-pkitesting</artifactId>

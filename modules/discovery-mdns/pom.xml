@@ -14,10 +14,10 @@
   <artifactId>discovery-mdns</artifactId>
 
   <name>Huck discovery by multicast DNS</name>
-  <description>Nodes on the same network find each other by a name.</description>
+  <description>Discovers the nodes on the local network by multicast DNS.</description>
 
   <properties>
-    <!-- Nothing is exported: its pages are for those who work on it. -->
+    <!-- This module exports nothing, so its javadoc is only for its developers. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>
     <huck.javadoc.internal>true</huck.javadoc.internal>

@@ -17,9 +17,9 @@
   <description>A Java client that follows the leader of a cluster, on Lettuce.</description>
 
   <properties>
-    <!-- Lettuce is an automatic module. "exports": see raft-json. -->
+    <!-- Lettuce is an automatic module. For the lint "exports", see the pom of raft-json. -->
     <huck.lint>all,-exports,-requires-automatic,-requires-transitive-automatic</huck.lint>
-    <!-- The nodes of the tests use the same Netty, and are no modules that this one requires. -->
+    <!-- The tests start nodes, which share Lettuce's Netty but are not required by this module's descriptor. -->
     <surefire.useModulePath>false</surefire.useModulePath>
   </properties>
 
@@ -56,7 +56,7 @@
 
   <build>
     <plugins>
-      <!-- Its relay, for client-matrix. -->
+      <!-- The test jar provides the fault-injecting proxy to client-matrix. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -14,11 +14,11 @@
   <artifactId>huck-metrics</artifactId>
 
   <name>Huck metrics for Micrometer</name>
-  <description>Shows a node's metrics in a registry of Micrometer, beside those of the application.</description>
+  <description>Publishes a node's metrics in a Micrometer registry, beside the application's metrics.</description>
 
   <properties>
-    <!-- Micrometer's jars have no module descriptors, so their names are made of the files'. That is why this is a module
-         of its own: whoever leaves it out has only real modules, and jlink works. -->
+    <!-- Micrometer's jars have no module descriptors, so they are automatic modules. That is why this module is
+         separate: an application without it has only explicit modules, and can use jlink. -->
     <huck.lint>all,-exports,-requires-automatic,-requires-transitive-automatic</huck.lint>
   </properties>
 

@@ -14,7 +14,7 @@
   <artifactId>huck-server</artifactId>
 
   <name>Huck server</name>
-  <description>Makes a program of a state machine: options, configuration, help, logs, exit codes.</description>
+  <description>Turns a state machine into a server: options, configuration, help, logs, exit codes.</description>
 
   <dependencies>
     <dependency>
@@ -33,13 +33,13 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
-    <!-- To tell systemd how a node is. The transport brings it. -->
+    <!-- Netty is used to notify systemd of the node's status. At run time it comes with the transport. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- What a node needs. A program may add other log stores. -->
+    <!-- The engine, log store and transport that a node needs at run time. A program may add other log stores. -->
     <dependency>
       <groupId>dev.huck</groupId>
       <artifactId>raft-core</artifactId>
@@ -65,7 +65,7 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Reads the files for containers. -->
+    <!-- The tests parse the Compose file and the Kubernetes manifest. -->
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>

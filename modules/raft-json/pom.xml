@@ -17,8 +17,8 @@
   <description>State machines in a few lines, for small data: snapshots are written as JSON.</description>
 
   <properties>
-    <!-- "exports" would want "requires static transitive org.jspecify", and then nobody without JSpecify could compile
-         against this module. -->
+    <!-- The lint "exports" is off: it demands "requires static transitive org.jspecify", which would force every user
+         of this module to have JSpecify. -->
     <huck.lint>all,-exports</huck.lint>
   </properties>
 
@@ -42,7 +42,7 @@
   </dependencies>
 
   <profiles>
-    <!-- In a profile, so that a launcher neither builds nor downloads what only the tests need. -->
+    <!-- Test dependencies are in a profile, so that a launcher neither builds nor downloads them. -->
     <profile>
       <id>tests</id>
       <activation>

@@ -328,7 +328,7 @@ final class Arguments {
         try (DirectoryStream<Path> others = Files.newDirectoryStream(Path.of(""), directory + "-*")) {
             for (Path other : others) {
                 LOG.warn(
-                        "starting a new node in {}, although there is {}: for that node, give its id (-n)",
+                        "starting a new node in {}, although {} exists: to start that node, pass its id (-n)",
                         directory,
                         other);
                 return;

@@ -38,7 +38,7 @@ final class CommandLineSyntax {
     /** Options that make the program do something other than run a node, with their short names and help texts. */
     private static final List<Option> ACTIONS = List.of(
             new Option("", CHECK, "", "check all settings and the files that they name, and exit"),
-            new Option("", PRINT, "", "print the settings in force and where each was set, and exit"),
+            new Option("", PRINT, "", "print the effective settings and where each was set, and exit"),
             new Option("", COMPLETION, "", "print a completion script for bash and zsh, and exit"),
             new Option("v", VERSION, "", "print the version"),
             new Option("h", HELP, "", "print this help"));
@@ -267,7 +267,7 @@ final class CommandLineSyntax {
                         "",
                         "Each option can also be set in the environment (--election-timeout-min is"
                                 + " HUCK_ELECTION_TIMEOUT_MIN) or in the file that --config names"
-                                + " (election-timeout-min 600ms). Uhaha's flags are known too: "
+                                + " (election-timeout-min 600ms). Uhaha's flags are also accepted: "
                                 + Alias.ALL.stream()
                                         .map(alias -> "--" + alias.name())
                                         .collect(Collectors.joining(", "))

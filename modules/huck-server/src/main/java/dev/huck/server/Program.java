@@ -269,7 +269,7 @@ final class Program {
             Thread.currentThread().interrupt();
         }
         if (closer.isAlive()) {
-            complain("did not stop within " + patience.toSeconds() + " s, and ends as if it had been killed");
+            complain("the node did not stop within " + patience.toSeconds() + " s; exiting without a clean shutdown");
             return FAILED;
         }
         return code.get();

@@ -9,73 +9,94 @@ import org.jspecify.annotations.Nullable;
  * {@code HUCK_ELECTION_TIMEOUT_MIN}.
  */
 enum Setting {
-    PORT("p", "port", "port for clients and peers; 0 chooses a free one (" + Setting.DEFAULT_PORT + ")"),
-    ADDR("a", "[host][:port]", "address to listen on (127.0.0.1:" + Setting.DEFAULT_PORT + ")"),
-    ADVERTISE("host:port", "address at which clients and peers reach this node (the address)"),
-    ID("n", "id", "the node's id (the advertised address at the first start)"),
-    DIR("d", "directory", "the node's own directory (" + Setting.DEFAULT_DIRECTORY + ")"),
+    PORT("p", "port", "port for clients and peers; 0 chooses a free port (default: " + Setting.DEFAULT_PORT + ")"),
+    ADDR("a", "[host][:port]", "address to listen on (default: 127.0.0.1:" + Setting.DEFAULT_PORT + ")"),
+    ADVERTISE("host:port", "address at which clients and peers reach this node (default: the listen address)"),
+    ID("n", "id", "the node's permanent id (default: the advertised address at the first start)"),
+    DIR("d", "directory", "the node's own data directory (default: " + Setting.DEFAULT_DIRECTORY + ")"),
     JOIN(
             "j",
             "[host][:port]",
-            "one or more members of the cluster to join; a port alone means this machine, a host alone port "
-                    + Setting.DEFAULT_PORT),
+            "members of the cluster to join, separated by commas; a port alone means localhost,"
+                    + " and a host alone means port " + Setting.DEFAULT_PORT),
     EXPECT(
             "number",
-            "with an empty directory, form one cluster of this number of nodes, all started in the same way and found"
-                    + " by --join or --discover"),
-    DISCOVER("name", "find the nodes that are started with the same name, by multicast DNS"),
-    LEARNER("", "join as a learner, which does not vote, until RAFT PROMOTE"),
-    READMIT("", "with an empty directory, replace the silent member that has this id or address"),
-    RESTORE("file", "with an empty directory, create a new cluster with the data of this backup"),
-    INIT_RUN_QUIT("", "create the cluster, or join it, and stop"),
-    CONFIG("file", "read settings from this file: one per line, as in 'durability medium'"),
-    ENGINE("name", "what replicates: the engine of that name (what is on disk, else raft, Huck's own)"),
-    BACKEND("name", "log store: " + Setting.BACKENDS + " (what is on disk, else segment)"),
-    DURABILITY("level", "when nodes acknowledge a write: low, medium, high (high)"),
-    CONSISTENCY("level", "how up to date reads are: low, medium, high (high)"),
-    COMPRESSION("", "as leader, compress long entries of the log; all nodes need this version or a newer one"),
-    FOLLOWER_READS("", "followers and learners serve linearizable reads, after asking the leader for a read index"),
+            "with an empty directory, bootstrap one cluster of this many nodes, which all start"
+                    + " with this option and find each other by --join or --discover"),
+    DISCOVER("name", "use multicast DNS to find the nodes that are started with the same name"),
+    LEARNER("", "join as a learner, which does not vote until RAFT PROMOTE"),
+    READMIT("", "with an empty directory, replace the unreachable member that has this node's id or address"),
+    RESTORE("file", "with an empty directory, create a new cluster from this backup"),
+    INIT_RUN_QUIT("", "exit as soon as the node has created or joined a cluster"),
+    CONFIG("file", "read settings from this file, one per line, as in 'durability medium'"),
+    ENGINE("name", "consensus engine (default: the engine of the existing directory, else raft, Huck's own engine)"),
+    BACKEND("name", "log store: " + Setting.BACKENDS + " (default: the store of the existing directory, else segment)"),
+    DURABILITY(
+            "level",
+            "when nodes sync a write to disk: low (every ten seconds), medium (every second),"
+                    + " high (before they acknowledge it) (default: high)"),
+    CONSISTENCY(
+            "level",
+            "how up to date reads are: low (may be stale), medium (leader lease), high"
+                    + " (confirmed by a quorum) (default: high)"),
+    COMPRESSION("", "as leader, compress long log entries; takes effect once all nodes can read them"),
+    FOLLOWER_READS("", "let followers and learners serve linearizable reads, after asking the leader for a read index"),
     REDIRECT(
             "mode",
-            "what followers and learners do with commands for the leader: forward them, or answer moved, try, or"
-                    + " sentinel (forward)"),
-    FORWARD("", "the same as --redirect forward; =false is --redirect try"),
-    LEADER_PATIENCE("time", "how long commands wait while no node leads, before they are refused (3s)"),
-    AUTH("password", "password of the user default; better in HUCK_AUTH or --auth-file"),
-    AUTH_FILE("file", "file with that password in its first line"),
-    PEER_SECRET("secret", "secret that nodes prove to each other; better in HUCK_PEER_SECRET or --peer-secret-file"),
-    PEER_SECRET_FILE("file", "file with that secret in its first line"),
-    PEER_SECRET_BEFORE("secret", "secret that nodes may still prove while it is being changed, or none"),
-    PEER_SECRET_BEFORE_FILE("file", "file with that secret in its first line"),
-    TLS_CERT("file", "speak TLS with this certificate and those that issued it (PEM); read again when it changes"),
-    TLS_KEY("file", "private key of that certificate (PEM, PKCS #8)"),
-    TLS_CA("file", "authorities that issue the certificates of nodes and clients (PEM; those that Java trusts)"),
-    CHECK_INVARIANTS("", "check Raft's invariants at run time and stop if one is violated"),
-    LOGLEVEL("l", "level", "quiet, warning, notice, verbose, debug (notice)"),
-    INSECURE("", "allow non-loopback addresses although there is no authentication"),
-    HEARTBEAT("time", "interval between the leader's heartbeats (100ms)"),
-    ELECTION_TIMEOUT_MIN("time", "minimum election timeout, at least three heartbeats (600ms)"),
-    ELECTION_TIMEOUT_MAX("time", "maximum election timeout (1200ms)"),
-    REQUEST_TIMEOUT("time", "how long a command may take before it fails (10s)"),
-    JOIN_TIMEOUT("time", "how long to try to join (30s)"),
-    PROTOCOL_MAX("version", "newest version of the peer protocol to use, for rolling upgrades (the newest supported)"),
-    SNAPSHOT_EVERY("size", "log growth after which a snapshot is taken (64mb)"),
-    SNAPSHOTS_KEPT("number", "number of snapshots to keep (2)"),
-    SNAPSHOTS_FROM_MEMBERS("", "as leader, let learners or followers send snapshots to nodes that need one"),
-    SNAPSHOT_RATE("size", "maximum bytes of snapshots that this node sends per second (unlimited)"),
-    DISK_WARNING("size", "warn when the node's directory is larger than this (only when the disk is nearly full)"),
-    LOG_TAIL("size", "log kept before a snapshot for slow nodes (16mb)"),
-    MEMORY_BUDGET("size", "memory for pending commands (256mb)"),
-    SESSION_EXPIRY("time", "how long an exactly-once session lasts without a command; for a new cluster (1h)"),
-    MAX_SESSIONS("number", "maximum number of exactly-once sessions; for a new cluster (10000)"),
-    SESSION_REPLY_BYTES("size", "maximum size of a session's unacknowledged replies; for a new cluster (256kb)"),
-    SESSION_TOTAL_BYTES("size", "memory for all exactly-once sessions; for a new cluster (64mb)"),
-    MAX_COMMAND("size", "maximum length of a command (64mb)"),
-    MAX_ARGUMENTS("number", "maximum number of arguments of a command (1048576)"),
-    MAX_CONNECTIONS("number", "maximum number of client connections (10000)"),
-    MAX_OUTPUT("size", "maximum size of replies waiting for a client (64mb)"),
-    IDLE_TIMEOUT("time", "how long a client may be idle; 0 is unlimited (0)"),
-    PARTIAL_COMMAND_TIMEOUT("time", "how long a client may take to send a complete command (60s)");
+            "how followers and learners handle commands for the leader: forward them, or answer"
+                    + " with a redirect of the kind moved, try or sentinel (default: forward)"),
+    FORWARD("", "the same as --redirect forward; --forward=false is the same as --redirect try"),
+    LEADER_PATIENCE("time", "how long commands wait for a leader before they are refused (default: 3s)"),
+    AUTH("password", "password of the user 'default'; prefer HUCK_AUTH or --auth-file"),
+    AUTH_FILE("file", "file that contains the password of the user 'default'"),
+    PEER_SECRET(
+            "secret",
+            "shared secret with which nodes authenticate each other; prefer HUCK_PEER_SECRET or --peer-secret-file"),
+    PEER_SECRET_FILE("file", "file that contains the peer secret"),
+    PEER_SECRET_BEFORE(
+            "secret",
+            "previous peer secret, also accepted while the secret is being changed; 'none'"
+                    + " accepts nodes without a secret"),
+    PEER_SECRET_BEFORE_FILE("file", "file that contains the previous peer secret"),
+    TLS_CERT("file", "use TLS with this certificate chain (PEM); the file is reloaded when it changes"),
+    TLS_KEY("file", "private key of the TLS certificate (PEM, PKCS #8)"),
+    TLS_CA(
+            "file",
+            "certificate authorities for the certificates of nodes and clients, in PEM (default:"
+                    + " Java's trusted authorities)"),
+    CHECK_INVARIANTS("", "check Raft's invariants at run time, and stop the node if one is violated"),
+    LOGLEVEL("l", "level", "log level: quiet, warning, notice, verbose, debug (default: notice)"),
+    INSECURE("", "allow listening on a non-loopback address without authentication"),
+    HEARTBEAT("time", "interval between the leader's heartbeats (default: 100ms)"),
+    ELECTION_TIMEOUT_MIN("time", "minimum election timeout, at least three heartbeats (default: 600ms)"),
+    ELECTION_TIMEOUT_MAX("time", "maximum election timeout (default: 1200ms)"),
+    REQUEST_TIMEOUT("time", "how long a command may take before it fails (default: 10s)"),
+    JOIN_TIMEOUT("time", "how long the node tries to join a cluster (default: 30s)"),
+    PROTOCOL_MAX(
+            "version",
+            "newest version of the peer protocol to use, so that a rolling upgrade can be rolled"
+                    + " back (default: the newest supported version)"),
+    SNAPSHOT_EVERY("size", "log growth after which a snapshot is taken (default: 64mb)"),
+    SNAPSHOTS_KEPT("number", "number of snapshots to keep (default: 2)"),
+    SNAPSHOTS_FROM_MEMBERS("", "as leader, delegate the sending of snapshots to learners or followers"),
+    SNAPSHOT_RATE("size", "maximum bytes of snapshots that this node sends per second (default: unlimited)"),
+    DISK_WARNING(
+            "size",
+            "warn when the data directory is larger than this (default: warn only when the disk is nearly full)"),
+    LOG_TAIL("size", "amount of log kept before a snapshot, so that slow nodes can catch up (default: 16mb)"),
+    MEMORY_BUDGET("size", "memory limit for pending commands (default: 256mb)"),
+    SESSION_EXPIRY("time", "how long an idle exactly-once session lasts; applies to a new cluster (default: 1h)"),
+    MAX_SESSIONS("number", "maximum number of exactly-once sessions; applies to a new cluster (default: 10000)"),
+    SESSION_REPLY_BYTES(
+            "size",
+            "maximum size of a session's unacknowledged replies; applies to a new cluster (default: 256kb)"),
+    SESSION_TOTAL_BYTES("size", "memory limit for all exactly-once sessions; applies to a new cluster (default: 64mb)"),
+    MAX_COMMAND("size", "maximum length of a command (default: 64mb)"),
+    MAX_ARGUMENTS("number", "maximum number of arguments of a command (default: 1048576)"),
+    MAX_CONNECTIONS("number", "maximum number of client connections (default: 10000)"),
+    MAX_OUTPUT("size", "disconnect a client whose unread replies exceed this size (default: 64mb)"),
+    IDLE_TIMEOUT("time", "disconnect a client that is idle for this long; 0 means never (default: 0)"),
+    PARTIAL_COMMAND_TIMEOUT("time", "how long a client may take to send a complete command (default: 60s)");
 
     /** Placeholder in the help for the names of the available log stores. */
     static final String BACKENDS = "{backends}";

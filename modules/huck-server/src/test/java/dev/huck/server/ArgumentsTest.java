@@ -367,7 +367,7 @@ class ArgumentsTest {
         for (Setting setting : Setting.values()) {
             assertTrue(usage.contains(setting.option()), usage);
         }
-        assertTrue(usage.contains("log store: lmdb, memory (what is on disk"), usage);
+        assertTrue(usage.contains("log store: lmdb, memory (default:"), usage);
         assertFalse(usage.contains(" -dir"), "the single-dash spellings are not advertised");
         assertTrue(usage.lines().allMatch(line -> line.length() <= 120), usage);
     }

@@ -115,7 +115,7 @@ class ProgramTest {
             }
         };
         assertEquals(3, program(options -> stuck).close(stuck, Duration.ofSeconds(1)));
-        assertEquals("clone: did not stop within 1 s, and ends as if it had been killed\n", printed(err));
+        assertEquals("clone: the node did not stop within 1 s; exiting without a clean shutdown\n", printed(err));
         released.complete(null);
     }
 
@@ -131,7 +131,7 @@ class ProgramTest {
     void helpIsPrintedAndNothingStarted(String option) {
         assertEquals(0, run(ProgramTest::mustNotOpen, option));
         assertTrue(printed(out).contains("--dir"), printed(out));
-        assertTrue(printed(out).matches("(?s).*log store: [a-z, ]*memory, segment \\(what.*"), printed(out));
+        assertTrue(printed(out).matches("(?s).*log store: [a-z, ]*memory, segment\\s+\\(default.*"), printed(out));
     }
 
     /** Runs the completion script in bash, and compares the candidates that bash offers. */

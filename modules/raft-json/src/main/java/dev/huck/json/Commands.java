@@ -213,7 +213,7 @@ public final class Commands<S> {
      */
     public Commands<S> tick(ToLongFunction<S> next, BiConsumer<S, WriteContext> tick) {
         if (!ticks.equals(Ticks.NONE)) {
-            throw new IllegalStateException("a machine has only one tick: do all that is due in that one");
+            throw new IllegalStateException("a tick is already declared: do all scheduled work in that tick");
         }
         ticks = new Ticks(() -> next.applyAsLong(state), context -> tick.accept(state, context));
         return this;

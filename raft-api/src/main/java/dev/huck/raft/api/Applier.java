@@ -95,7 +95,7 @@ public interface Applier {
      * @param other the replacement, which is passed to {@link Machine#command} next
      */
     default void replace(Command other) {
-        throw new IllegalStateException("only while a command is routed");
+        throw new IllegalStateException("allowed only while a command is being routed");
     }
 
     /**
@@ -109,7 +109,7 @@ public interface Applier {
      *     original command
      */
     default void prepare(Callable<Command> work) {
-        throw new IllegalStateException("only while a command is routed");
+        throw new IllegalStateException("allowed only while a command is being routed");
     }
 
     /**
@@ -119,7 +119,7 @@ public interface Applier {
      * @param opener receives the connection and returns its handler
      */
     default void takeOver(Function<ByteConnection, ByteHandler> opener) {
-        throw new IllegalStateException("only while a command is routed");
+        throw new IllegalStateException("allowed only while a command is being routed");
     }
 
     /**

@@ -125,7 +125,7 @@ public interface Caller {
      * @param value the new attachment; null removes the attachment
      */
     default void attach(@Nullable Object value) {
-        throw new IllegalStateException("only while a command is routed");
+        throw new IllegalStateException("allowed only while a command is being routed");
     }
 
     /**

@@ -277,7 +277,7 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (Reason.isTheSystems(cause)) {
-            log.debug("a connection that has not said what it is, is gone: {}", Reason.of(cause));
+            log.debug("a connection was lost before its protocol was known: {}", Reason.of(cause));
         } else {
             log.error("closing a connection that can't be served", cause);
         }

@@ -67,7 +67,7 @@ final class MdnsDiscovery implements Discovery {
                 } catch (IOException | RuntimeException e) {
                     if (!complaint.equals(String.valueOf(e.getMessage()))) {
                         complaint = String.valueOf(e.getMessage());
-                        LOG.warn("can't look for other nodes by multicast yet: {}", complaint);
+                        LOG.warn("multicast discovery has failed and will be retried: {}", complaint);
                     }
                 }
             } while (!closed.await(AGAIN_MILLIS, TimeUnit.MILLISECONDS));
@@ -88,7 +88,7 @@ final class MdnsDiscovery implements Discovery {
         try (JmDNS multicast = JmDNS.create(own, node)) {
             multicast.registerService(
                     ServiceInfo.create(TYPE, node, at.port(), 0, 0, Map.of(CLUSTER, cluster, ADDRESS, address)));
-            LOG.info("looking for other nodes of '{}' by multicast on {}", cluster, own.getHostAddress());
+            LOG.info("discovering other nodes of '{}' by multicast DNS on {}", cluster, own.getHostAddress());
             Listener listener = new Listener(multicast);
             multicast.addServiceListener(TYPE, listener);
             while (!closed.await(AGAIN_MILLIS, TimeUnit.MILLISECONDS)) {

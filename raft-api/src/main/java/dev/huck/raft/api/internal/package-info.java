@@ -1,3 +1,6 @@
-/** Code shared by Huck's own modules. Not part of the API: it may change in any version. */
+/**
+ * Code shared by Huck's own modules; not part of the API. Released versions of those modules link against this package
+ * and run on the current API, so its public names must stay.
+ */
 @org.jspecify.annotations.NullMarked
 package dev.huck.raft.api.internal;

@@ -179,7 +179,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
             decoder.trim();
             account(decoder.held());
         } catch (ProtocolException e) {
-            log.debug("closing client {}: it does not speak the protocol", connection.remote());
+            log.debug("closing client {}: its input is not valid RESP", connection.remote());
             end(e.reply());
         }
     }
@@ -401,7 +401,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, @Nullable Throwable cause) {
         if (Reason.isTheSystems(cause)) {
-            log.debug("client {} is gone: {}", connection.remote(), Reason.of(cause));
+            log.debug("client {} has disconnected: {}", connection.remote(), Reason.of(cause));
         } else {
             log.error("closing client {}", connection.remote(), cause);
         }

@@ -67,7 +67,7 @@ public final class Unread extends SharedBudget {
             if (!client.isDropped()) {
                 missing -= backlog.bytes();
                 client.overflow(
-                        backlog.bytes(), "more than others, and all clients together more than --memory-budget");
+                        backlog.bytes(), "one of the largest backlogs while all clients together exceed --memory-budget");
             }
         }
         return missing <= 0 && !next.isDropped() && held() <= limit() + limit() / BEYOND;

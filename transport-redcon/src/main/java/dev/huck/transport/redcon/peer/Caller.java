@@ -58,7 +58,7 @@ final class Caller extends ByteToMessageDecoder {
             }
         } catch (IllegalArgumentException e) {
             in.skipBytes(in.readableBytes());
-            fail(context, "what listens there is not a Huck node");
+            fail(context, "the server at that address is not a Huck node");
         }
     }
 

@@ -322,7 +322,7 @@ public final class PeerLink {
         long waited = waitingSince == 0 ? 0 : System.nanoTime() - waitingSince;
         if (waited > silence || (waited > SILENCE_ELSEWHERE && leadsElsewhere(to))) {
             silent = to.remoteAddress();
-            lost(to, "it acknowledges nothing");
+            lost(to, "the peer acknowledges nothing");
             return;
         }
         ByteBuf piece = to.isWritable() ? piece(to) : null;
@@ -400,12 +400,12 @@ public final class PeerLink {
                 if (Refusal.begins(in)) {
                     lost(
                             context.channel(),
-                            "what listens there is not a Huck node, or refuses this one: " + Refusal.read(in));
+                            "the server at that address is not a Huck node, or refuses this node: " + Refusal.read(in));
                     return;
                 }
                 while (in.isReadable()) {
                     if (in.readByte() != PeerProtocol.ACK) {
-                        lost(context.channel(), "what listens there is not a Huck node");
+                        lost(context.channel(), "the server at that address is not a Huck node");
                         return;
                     }
                 }

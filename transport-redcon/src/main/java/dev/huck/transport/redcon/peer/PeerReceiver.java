@@ -114,7 +114,7 @@ public final class PeerReceiver extends ChannelInboundHandlerAdapter {
             return;
         }
         if (header < 0 || header > longest) {
-            log.warn("closing the link of peer {}: a frame of {} bytes", remote, Integer.toUnsignedString(header));
+            log.warn("closing the link of peer {}: invalid frame length {}", remote, Integer.toUnsignedString(header));
             in.skipBytes(in.readableBytes());
             headerBytes = 0;
             context.close();
@@ -206,7 +206,7 @@ public final class PeerReceiver extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (Reason.isTheSystems(cause)) {
-            log.debug("the link of peer {} is gone: {}", remote, Reason.of(cause));
+            log.debug("the link from peer {} was lost: {}", remote, Reason.of(cause));
         } else {
             log.error("closing the link of peer {}", remote, cause);
         }

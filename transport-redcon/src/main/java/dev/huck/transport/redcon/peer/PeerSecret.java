@@ -59,7 +59,7 @@ public final class PeerSecret {
             keys.add(KEYS.computeIfAbsent(before, PeerSecret::key));
         }
         if (!required) {
-            log.warn("accepting nodes that don't prove the peers' secret, until this node starts without"
+            log.warn("accepting nodes without the peer secret, until this node is restarted without"
                     + " --peer-secret-before");
         }
         return new PeerSecret(List.copyOf(keys), required);

@@ -64,7 +64,7 @@ public final class Recognition {
         try {
             return protocol.match(start.nioBuffer(start.readerIndex(), length).asReadOnlyBuffer());
         } catch (RuntimeException | Error e) {
-            log.error("protocol {} failed to tell whether a client speaks it", protocol.name(), e);
+            log.error("protocol {} threw an exception while matching a client's first bytes", protocol.name(), e);
             return Match.NO;
         }
     }

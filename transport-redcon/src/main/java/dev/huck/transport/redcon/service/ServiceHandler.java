@@ -154,7 +154,7 @@ public final class ServiceHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (Reason.isTheSystems(cause)) {
-            log.debug("client {} is gone: {}", socket.remote(), Reason.of(cause));
+            log.debug("client {} has disconnected: {}", socket.remote(), Reason.of(cause));
         } else {
             log.error("closing client {}", socket.remote(), cause);
         }

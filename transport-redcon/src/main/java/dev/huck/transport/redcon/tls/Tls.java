@@ -120,7 +120,7 @@ public final class Tls implements AutoCloseable {
             if (!files.sameAs(used)) {
                 contexts = Contexts.of(Identity.of(files));
                 used = files;
-                log.info("new connections get the new {}", contexts.identity());
+                log.info("new connections use the reloaded {}", contexts.identity());
             }
             told = null;
             return null;
@@ -201,7 +201,7 @@ public final class Tls implements AutoCloseable {
         try {
             return tls == null ? Optional.empty() : Optional.of(tls.contexts.anonymous());
         } catch (SSLException e) {
-            throw new IllegalStateException("the authorities in use can't be used", e);
+            throw new IllegalStateException("can't create a TLS context from the loaded authorities", e);
         }
     }
 
