@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The state machine of the coordination service. It only combines its parts. */
+/** The state machine of the coordination service. It only combines the features: the tree and the locks. */
 public final class Coordinator implements Machine {
-    /** Of the snapshot as a whole; each part has a format of its own. */
+    /** The format version of the whole snapshot. Each feature's section has a format version of its own. */
     private static final int FORMAT = 1;
 
     private static final String AFTER_BACKUP = "afterbackup";
@@ -32,7 +32,7 @@ public final class Coordinator implements Machine {
     private final List<Part> parts = List.of(new TreePart(locks::holds), locks);
     private final CommandTable commands;
 
-    /** Creates an empty service. */
+    /** Creates a service with an empty tree and no locks. */
     public Coordinator() {
         CommandTable.Builder table = CommandTable.builder();
         parts.forEach(part -> part.declare(table));
@@ -50,7 +50,7 @@ public final class Coordinator implements Machine {
         commands = table.build();
     }
 
-    /** Starts a node. */
+    /** Starts a node of the coordination service. */
     public static void main(String[] arguments) {
         HuckServer.of("coordinator", Coordinator::new)
                 .description("Keeps a tree of values, locks and elections for programs that work together.")

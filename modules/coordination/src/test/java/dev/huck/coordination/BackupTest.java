@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** New clusters from a backup, while clients still know what the old one gave them after it was taken. */
+/**
+ * Restores clusters from a backup, while clients still hold tokens and change numbers that the old cluster issued after
+ * the backup.
+ */
 class BackupTest {
     @RegisterExtension
     static final TestCluster OLD = TestCluster.of(1, Coordinator::new);
@@ -22,7 +25,7 @@ class BackupTest {
     @TempDir
     Path folder;
 
-    /** What a cluster gave last. */
+    /** The last token and change number that a cluster issued. */
     private record Given(long token, long change) {
         static Given by(Client client) {
             long token = ask(client, "LOCK", "ACQUIRE", "/job", "TTL", 3600).asLong();
@@ -45,7 +48,7 @@ class BackupTest {
         try (Node node = Node.open(options, Coordinator::new);
                 Client client = node.client()) {
             assertTrue(node.awaitLeader(Duration.ofSeconds(30)).isPresent());
-            assertEquals("(nil)", Shell.text(ask(client, "LOCK", "GET", "/job")), "nobody has it here");
+            assertEquals("(nil)", Shell.text(ask(client, "LOCK", "GET", "/job")), "the lock is free in the restored cluster");
             String changes = Shell.text(ask(client, "CHANGES", before.change));
             assertTrue(changes.startsWith("GONE "), changes);
             Given after = Given.by(client);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes that are told no address find each other by multicast DNS, on the loopback interface alone. */
+/** Nodes that are given no peer address find each other by multicast DNS, on the loopback interface only. */
 @Tag("long")
 class DiscoverIT {
     @TempDir

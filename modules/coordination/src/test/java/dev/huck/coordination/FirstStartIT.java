@@ -15,7 +15,10 @@ class FirstStartIT {
     @TempDir
     Path folder;
 
-    /** If the coordinator does not answer the launcher's probe, the first start waits half a minute and has no archive. */
+    /**
+     * If the coordinator does not answer the launcher's probe, the first start waits half a minute and creates no class
+     * data sharing archive.
+     */
     @Test
     void launcherMakesAnArchiveOfClasses() throws Exception {
         try (NodeProcess node = new NodeProcess(folder, Ports.free(), List.of()).launcher("coordinator")) {

@@ -14,8 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The session in Haret's README, typed to a node that does not lead. Replies are as there, except that Haret prints the session's
- * numbers beside the version, and the result of CREATE has none. The namespace that is created there as test-ns is the cluster here, named default.
+ * Sends the example session from Haret's README to a follower. The replies match the README, except that Haret prints
+ * session numbers beside the version, and no version for CREATE. The README's namespace test-ns corresponds to the
+ * cluster, whose namespace is named default.
  */
 @Tag("ci")
 class HaretReadmeIT {
@@ -24,7 +25,7 @@ class HaretReadmeIT {
 
     @Test
     void everyLineDoesWhatTheReadmeSays() throws Exception {
-        // No election but the one that the test causes: a write at a follower might end in UNKNOWN.
+        // Long timeouts prevent unplanned elections, in which a write at a follower might end in UNKNOWN.
         String[] steady = {"--election-timeout-min", "2s", "--election-timeout-max", "4s"};
         try (ClusterProcesses cluster =
                 new ClusterProcesses(folder, steady).launcher("coordinator").grow(3)) {
@@ -43,7 +44,7 @@ class HaretReadmeIT {
                             "set insert /some/set blah", "[true 1]",
                             "set intersection /some/set /some/other/node", "[]",
                             "set union /some/set /some/other/node", "[blah hi]"));
-            // What redis-cli makes its hints of.
+            // redis-cli builds its argument hints from COMMAND DOCS.
             String docs = Shell.text(follower.result("COMMAND", "DOCS", "set"));
             assertTrue(docs.matches(".*set\\|insert .*arguments .*name path .*name value .*"), docs);
             leader.kill();

@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 
-/** A node without a cluster, and a client that sends lines and gets replies as text. */
+/** A single coordinator node with a client that sends command lines and returns the replies as text. */
 public final class Shell implements AutoCloseable {
     private final SoloNode node;
     private final Client client;
@@ -21,7 +21,7 @@ public final class Shell implements AutoCloseable {
         return client.send(name, arguments).toCompletableFuture().join();
     }
 
-    /** Words are separated by single spaces. */
+    /** Sends a command whose words are separated by single spaces, and returns the reply as text. */
     public String ask(String line) {
         String[] words = line.split(" ", 2);
         return text(send(words[0], words.length == 1 ? new Object[0] : words[1].split(" ")));

@@ -21,21 +21,23 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells the readers on this node what has changed.
+ * Sends the changes of the tree to the HTTP clients that have subscribed to them on this node.
  *
- * <p>All changes are in the state, so nobody needs a queue: a reader is a position in them. Those that keep up share
- * one position, and each change is read and encoded once for all of them. A reader that pauses, or begins further back,
- * continues from its own position until it has caught up, or until the changes that it needs are no longer kept.
+ * <p>The state machine keeps the recent changes, so a subscriber needs no queue, only a position in that history.
+ * Subscribers that are up to date share one position, and each change is read and encoded once for all of them. A
+ * subscriber that pauses or starts further back continues from its own position, until it has caught up or the changes
+ * that it needs have left the history.
  *
- * <p><b>Threading.</b> Readers are only touched by one thread of this class. Neither the machine nor connections wait for it.
+ * <p><b>Threading.</b> Subscribers are accessed only on the scheduler's thread. Neither the state machine nor the
+ * connections wait for that thread.
  */
 final class Changes implements MessageListener {
     private static final String CHANNEL = "coordination:changes";
-    /** Beyond every number, so that only the newest one is returned. */
+    /** A change number higher than any real one, so that {@code CHANGES} returns no events, only the newest number. */
     private static final long NONE = 1L << 62;
 
     private static final int MOST = 1_000;
-    /** In seconds. Proxies often close connections on which nothing came for a minute. */
+    /** The interval between heartbeats. Proxies often close connections that have been idle for a minute. */
     private static final int HEARTBEAT = 15;
 
     private final Node node;
@@ -43,19 +45,19 @@ final class Changes implements MessageListener {
     private final Isolation isolation = new Isolation();
     private final AtomicBoolean isWoken = new AtomicBoolean();
 
-    /** The newest change that this node was told of. */
+    /** The number of the newest change that the state machine has announced on this node. */
     private volatile long announced;
 
-    /** Those that keep up, by the key that they read. */
+    /** The up-to-date subscribers of single keys, by key. */
     private final Map<String, Set<Reader>> ofKeys = new HashMap<>();
 
-    /** Those that keep up, by the top of the subtree that they read. */
+    /** The up-to-date subscribers of subtrees, by the root path of the subtree. */
     private final Map<String, Set<Reader>> ofTrees = new HashMap<>();
 
     private final Set<Reader> current = new LinkedHashSet<>();
     private final Set<Reader> behind = new LinkedHashSet<>();
 
-    /** All changes up to this one were told to {@link #current}. */
+    /** All changes up to this number have been sent to the subscribers in {@link #current}. */
     private long position;
 
     private boolean isReading;
@@ -90,9 +92,9 @@ final class Changes implements MessageListener {
     }
 
     /**
-     * Asks for the newest change that this node has applied.
+     * Builds the command that asks for the number of the newest change that this node has applied.
      *
-     * @return a command that fails for those who may not read that key
+     * @return a command that fails for users who may not read the key
      */
     static Command newest(String key, boolean isOfTree) {
         return after(NONE, 1, key, isOfTree);
@@ -104,7 +106,10 @@ final class Changes implements MessageListener {
                 : Command.of("changes", from, "count", most, "path", key);
     }
 
-    /** Finds a position, for a reader that comes back. Another node may have told it more than this one knows yet. */
+    /**
+     * Looks up the position of a reconnecting subscriber with a linearizable read, because another node may have sent
+     * it changes that this node has not applied yet.
+     */
     CompletionStage<@Nullable Window> find(long from) {
         return ask(ReadOptions.at(Consistency.HIGH), after(from, 1, "/", true));
     }
@@ -118,7 +123,7 @@ final class Changes implements MessageListener {
                 .whenComplete((window, error) -> pulse.run(() -> then.accept(error == null ? window : null)));
     }
 
-    /** As {@link Isolation#add}. */
+    /** Registers a callback that ends a stream when this node has no leader; see {@link Isolation#add}. */
     Runnable whenCutOff(Runnable end) {
         return isolation.add(node, end);
     }
@@ -139,19 +144,19 @@ final class Changes implements MessageListener {
         });
     }
 
-    /** Its client has read so much that more can be sent. */
+    /** Continues sending to a subscriber whose connection has become writable again. */
     void writable(Reader reader) {
         pulse.run(() -> catchUp(reader));
     }
 
-    /** Lets a reader that knows everything up to there go on with the others. */
+    /** Adds a subscriber that has received all changes up to {@code newest} to the up-to-date subscribers. */
     private void join(Reader reader, long newest) {
         reader.toldUpTo(newest);
         if (current.isEmpty() && !isReading) {
             position = newest;
         }
         if (newest < position) {
-            catchUp(reader); // the others have heard more meanwhile
+            catchUp(reader); // the up-to-date subscribers have received more changes meanwhile
             return;
         }
         behind.remove(reader);
@@ -175,7 +180,7 @@ final class Changes implements MessageListener {
         }
     }
 
-    /** Reads what is new for those that keep up. */
+    /** Reads new changes and sends them to the up-to-date subscribers. */
     private void read() {
         if (isReading || current.isEmpty()) {
             return;
@@ -184,10 +189,10 @@ final class Changes implements MessageListener {
         read(after(position, MOST, "/", true), window -> {
             isReading = false;
             if (window == null) {
-                return; // at the next tick
+                return; // the next tick retries the read
             }
             if (window.isGone()) {
-                // This node got a snapshot that is further than all that is kept.
+                // This node has installed a snapshot whose change history starts after the shared position.
                 List.copyOf(current).forEach(reader -> {
                     leave(reader);
                     reader.gone(position);
@@ -219,7 +224,9 @@ final class Changes implements MessageListener {
         position = id;
     }
 
-    /** @param texts the event as it was encoded for other readers, by their last change of its command */
+    /**
+     * @param texts the cached encodings of the event, by the last change of the same command that a subscriber receives
+     */
     private void tell(Fields event, @Nullable Set<Reader> readers, long last, Map<Long, ByteBuffer> texts) {
         if (readers == null) {
             return;
@@ -227,7 +234,7 @@ final class Changes implements MessageListener {
         long id = event.number("id");
         for (Reader reader : List.copyOf(readers)) {
             if (reader.position() >= id) {
-                continue; // another node has told it
+                continue; // another node has already sent this change to the subscriber
             }
             if (reader.isWritable() && last != LastChanges.UNKNOWN) {
                 reader.write(id, texts.computeIfAbsent(last, each -> encoded(event, each)));
@@ -245,7 +252,7 @@ final class Changes implements MessageListener {
     }
 
     private static ByteBuffer encoded(Fields event, long last) {
-        // A condition can decide that something is created, but Tansu calls that a change.
+        // A conditional write may create a key, but Tansu reports it as a "set" event.
         boolean isCas = event.has("conditional") && event.has("value");
         return ServerSentEvent.of(
                 Long.toString(event.number("id")),
@@ -253,7 +260,7 @@ final class Changes implements MessageListener {
                 Json.text(Documents.ofEvent(event, last)));
     }
 
-    /** Reads for one that is behind, as long as its client takes it. */
+    /** Reads and sends changes for a lagging subscriber, for as long as its connection is writable. */
     private void catchUp(Reader reader) {
         if (!behind.contains(reader) || reader.isBusy() || !reader.isWritable()) {
             return;
@@ -271,7 +278,7 @@ final class Changes implements MessageListener {
             }
             for (Fields event : window.events()) {
                 if (!reader.isWritable()) {
-                    return; // goes on when it is
+                    return; // continues when the connection is writable again
                 }
                 reader.write(event.number("id"), encoded(event, event.number("last")));
             }
@@ -284,7 +291,7 @@ final class Changes implements MessageListener {
         });
     }
 
-    /** Catches up on what was missed, and shows clients and proxies that their connections live. */
+    /** Retries failed reads, and sends heartbeats so that clients and proxies keep their connections open. */
     private void tick() {
         List.copyOf(behind).forEach(this::catchUp);
         read();

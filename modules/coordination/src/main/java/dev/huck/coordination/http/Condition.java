@@ -7,18 +7,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * When a key may be changed, as a request says it: in Tansu's words, or in HTTP's own headers.
+ * The precondition of an HTTP write, given either in Tansu's parameters or in the headers {@code If-Match} and
+ * {@code If-None-Match}.
  *
- * @param arguments for {@code KEY}; empty for always
- * @param status if it is not met
+ * @param arguments the condition as arguments of the {@code KEY} command; empty for an unconditional write
+ * @param status the HTTP status of the response if the condition is not met
  */
 record Condition(List<Object> arguments, int status) {
     private static final Pattern TAG = Pattern.compile("\"(\\d{1,18})\"");
 
     /**
-     * Reads a request.
+     * Parses the precondition of a request.
      *
-     * @throws IllegalArgumentException with what is wrong
+     * @throws IllegalArgumentException if the precondition is invalid, with a message for the client
      */
     static Condition of(Request request, Parameters given) {
         List<Condition> all = new ArrayList<>();

@@ -9,11 +9,11 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Keys and their changes as JSON, in the shape that Tansu gives them. */
+/** Builds the JSON documents for keys and change events, in Tansu's format. */
 final class Documents {
     private Documents() {}
 
-    /** A node as {@code KEY GET} returns it. */
+    /** Builds the document for a tree node from the reply to {@code KEY GET}. */
     static Map<String, @Nullable Object> of(Fields node) {
         Map<String, @Nullable Object> all = new LinkedHashMap<>();
         putValue(all, "value", node.bytes("value"), type(node, "type"));
@@ -21,7 +21,7 @@ final class Documents {
         return all;
     }
 
-    /** The same with the nodes directly below. */
+    /** Builds the document for a tree node and its direct children. */
     static Map<String, @Nullable Object> withChildren(Fields node) {
         Map<String, Object> children = new LinkedHashMap<>();
         node.maps("children").forEach(child -> children.put(child.text("key"), of(child)));
@@ -30,7 +30,7 @@ final class Documents {
         return all;
     }
 
-    /** What {@code KEY PUT} has made of a node, and what it was. */
+    /** Builds the document for the reply to {@code KEY PUT}: the node's new state and its previous state. */
     static Map<String, @Nullable Object> ofPut(Fields node) {
         Map<String, Object> tansu = new LinkedHashMap<>();
         tansu.put("current", about(node));
@@ -44,7 +44,7 @@ final class Documents {
         return all;
     }
 
-    /** What {@code KEY DELETE} has deleted. */
+    /** Builds the document for the node that {@code KEY DELETE} has deleted. */
     static Map<String, @Nullable Object> ofDelete(Fields node) {
         Map<String, @Nullable Object> all = new LinkedHashMap<>();
         putValue(all, "value", node.bytes("value"), type(node, "type"));
@@ -59,9 +59,10 @@ final class Documents {
     }
 
     /**
-     * A change as {@code CHANGES} returns it. What was deleted is the value, as there is no other.
+     * Builds the document for a change event that {@code CHANGES} has returned. For a deletion, {@code value} holds the
+     * deleted value.
      *
-     * @param last the last change of the same command that the reader gets
+     * @param last the number of the last change of the same command that the subscriber receives
      */
     static Map<String, @Nullable Object> ofEvent(Fields event, long last) {
         Map<String, @Nullable Object> about = about(event);
@@ -116,7 +117,10 @@ final class Documents {
         return node.has(name) ? node.text(name) : "";
     }
 
-    /** JSON as it is, text as a text, and other bytes in base64, which {@code …_encoding} beside it says. */
+    /**
+     * Adds a value to a document: JSON is embedded, UTF-8 text becomes a string, and other bytes are encoded in base64
+     * and marked by an additional field {@code …_encoding}.
+     */
     private static void putValue(Map<String, @Nullable Object> all, String name, byte @Nullable [] value, String type) {
         if (value == null) {
             all.put(name, null);
@@ -136,7 +140,7 @@ final class Documents {
         return media.equals("application/json") || media.endsWith("+json");
     }
 
-    /** Null if the bytes are not UTF-8. */
+    /** Decodes UTF-8; returns null if the bytes are not valid UTF-8. */
     static @Nullable String text(byte[] value) {
         try {
             return StandardCharsets.UTF_8

@@ -8,9 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command's reply that is a map. What is null in it counts as not there.
+ * The fields of a command's map reply. A field whose value is null counts as absent.
  *
- * @param values by name
+ * @param values the values of the fields, by field name
  */
 record Fields(Map<String, Result> values) {
 
@@ -54,7 +54,7 @@ record Fields(Map<String, Result> values) {
         return has(name) ? of(require(name)) : null;
     }
 
-    /** An array of maps; empty if there is none. */
+    /** Returns a field that is an array of maps; empty if the field is absent. */
     List<Fields> maps(String name) {
         List<Fields> maps = new ArrayList<>();
         if (has(name)) {

@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
-/** What the service answers by HTTP. */
+/** Provides the HTTP endpoints of the coordination service. */
 public final class HttpResources implements ResourceProvider {
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by {@link java.util.ServiceLoader}. */
     public HttpResources() {}
 
     @Override

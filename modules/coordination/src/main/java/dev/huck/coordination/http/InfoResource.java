@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Tansu's {@code /api/info}: how this node sees its cluster. */
+/** Serves Tansu's {@code /api/info}, which describes this node's view of its cluster. */
 final class InfoResource implements Resource {
     private static final Pattern VERSION = Pattern.compile("(\\d+)\\.(\\d+)\\.(\\d+).*");
     private static final Answer DENIED =
@@ -25,7 +25,7 @@ final class InfoResource implements Resource {
 
     @Override
     public boolean isOpen() {
-        return true; // decides itself
+        return true; // answer() checks the user's permission itself
     }
 
     @Override

@@ -7,7 +7,10 @@ import dev.huck.service.http.Response;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** raft-kv's {@code /cluster/join/}: adds a running node that belongs to no cluster. Answers when it votes. */
+/**
+ * Serves raft-kv's {@code /cluster/join/}, which adds a running node that belongs to no cluster. The response is sent
+ * once the new node is a voter.
+ */
 final class JoinResource implements Resource {
 
     @Override

@@ -13,22 +13,22 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and writes the little JSON that there is. */
+/** Parses and writes the small JSON documents of the HTTP endpoints. */
 final class Json {
     private static final JsonFactory FACTORY = new JsonFactory();
 
     private Json() {}
 
-    /** JSON that goes into another one as it is. */
+    /** JSON text that is embedded in another document unchanged. */
     record Embedded(String text) {}
 
-    /** Writes maps, texts, numbers, truths, nulls and {@link Embedded} ones, on one line. */
+    /** Serializes maps, strings, numbers, booleans, nulls and {@link Embedded} values as JSON on one line. */
     static String text(@Nullable Object value) {
         StringWriter text = new StringWriter();
         try (JsonGenerator out = FACTORY.createGenerator(text)) {
             write(out, value);
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // there is no file
+            throw new UncheckedIOException(e); // a StringWriter does not fail
         }
         return text.toString();
     }
@@ -54,7 +54,7 @@ final class Json {
         }
     }
 
-    /** The same JSON on one line; null if the bytes are none. */
+    /** Reformats JSON onto one line; returns null if the bytes are not valid JSON. */
     static @Nullable Embedded embedded(byte[] json) {
         StringWriter text = new StringWriter(json.length);
         try (JsonParser in = FACTORY.createParser(json);
@@ -72,7 +72,10 @@ final class Json {
         return new Embedded(text.toString());
     }
 
-    /** The fields of an object that {@link #field} has accepted. Numbers and truths are texts; objects and arrays only their first bracket. */
+    /**
+     * Returns the fields of a JSON object that {@link #field} has accepted. Numbers and booleans are returned as
+     * strings, and nested objects and arrays as their opening bracket only.
+     */
     static Map<String, List<String>> fields(byte[] json) {
         Map<String, List<String>> all = new LinkedHashMap<>();
         try (JsonParser in = FACTORY.createParser(json)) {
@@ -89,7 +92,9 @@ final class Json {
         return all;
     }
 
-    /** The text of a field of an object; null if the bytes are no JSON object, or have no such text. */
+    /**
+     * Returns a string field of a JSON object; null if the bytes are not a JSON object or have no such string field.
+     */
     static @Nullable String field(byte[] json, String name) {
         String found = null;
         try (JsonParser in = FACTORY.createParser(json)) {

@@ -20,14 +20,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Tansu's {@code /api/keys/…}: values by path, with their content types. */
+/** Serves Tansu's {@code /api/keys/…}, which reads and writes values and their content types by path. */
 final class KeysResource implements Resource {
-    /** A value may have 1 MiB, and a form may need three bytes for one. */
+    /** A value may have 1 MiB, and form encoding may need three bytes for each byte of it. */
     private static final int LONGEST = (3 << 20) + 64;
 
     private static final String JSON = "application/json";
 
-    /** A stored page must not run as one of ours. */
+    /** Keeps a stored HTML page from running scripts with the origin of this server. */
     private static final Map<String, String> HARMLESS =
             Map.of("content-security-policy", "sandbox; default-src 'none'");
 
@@ -72,7 +72,8 @@ final class KeysResource implements Resource {
         String path = path(request);
         boolean withChildren = isTrue(request, "children");
         Command command = withChildren ? Command.of("key", "get", path, "children") : Command.of("key", "get", path);
-        // Any node's own state, which may be old, is what Tansu usually answers with. Here one has to ask for it.
+        // Tansu answers from the local, possibly stale state by default. Here the client must ask for that with
+        // role=any.
         ReadOptions options =
                 request.query("role").orElse("").equals("any") ? ReadOptions.at(Consistency.LOW) : ReadOptions.DEFAULT;
         Client client = request.client();
@@ -80,7 +81,8 @@ final class KeysResource implements Resource {
             if (!(result instanceof Result.Nil)) {
                 return CompletableFuture.completedFuture(answer(request, result, withChildren));
             }
-            // Null comes without an index. One from before another look is safe to stream after.
+            // A nil reply has no change number. So read the number first and then the key again: a stream that starts
+            // after that number misses no change.
             CompletionStage<Result> newest = client.send(options, Changes.newest(path, withChildren));
             return newest.thenCombine(client.send(options, command), (position, again) -> {
                 Response answer = answer(request, again, withChildren);

@@ -4,14 +4,17 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * For commands that have made several changes: the last one that the readers of a key or subtree get. {@code CHANGES}
- * works that out for one reader; this does it for all that share a window of the whole tree.
+ * For each command that made several changes, finds the last of them that the subscribers of a key or subtree receive.
+ * {@code CHANGES} computes this for one subscriber; this class computes it for all subscribers that share one reply
+ * about the whole tree.
  */
 final class LastChanges {
-    /** The window ends before the command's changes do. */
+    /** Means that the reply to {@code CHANGES} ends before the last change of the command. */
     static final long UNKNOWN = -1;
 
-    /** @param command the number of its last change in the whole tree */
+    /**
+     * @param command identifies the command, by the number of its last change in the whole tree
+     */
     private record Scope(long command, String key, boolean isOfTree) {}
 
     private final Map<Scope, Long> lasts = new HashMap<>();

@@ -16,25 +16,25 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that waits for a lock or holds it. Its place in the queue is replicated: a request without a reply is sent
- * again and finds it, so the leader may change meanwhile.
+ * The event stream of an HTTP client that waits for a lock or holds it. The client's position in the lock's queue is
+ * replicated, so it survives a leader change: an unanswered acquire request is sent again and finds that position.
  *
- * <p>The client trusts the lock for 10 seconds after each {@code granted} or {@code ping}. So these are only sent while
- * the lease is known to last longer than that.
+ * <p>The client trusts the lock for 10 seconds after each {@code granted} or {@code ping} event. So these events are
+ * sent only while the lease is known to last longer than that.
  */
 final class LockStream implements StreamSource {
-    /** So that the fifth {@link #tick} renews the session. */
+    /** Just under five seconds, so that every fifth {@link #tick} renews the session. */
     private static final long RENEW_AFTER = TimeUnit.MILLISECONDS.toNanos(4_500);
 
-    /** A renewal of this age still covers the client's 10 seconds, and a margin of 3. */
+    /** After a renewal of this age, the lease still covers the client's 10 seconds and a margin of 3 seconds. */
     private static final long FRESH = TimeUnit.SECONDS.toNanos(2);
 
-    /** With a tick each second, the client is told before the lease can end. */
+    /** With one tick a second, the client is notified of the loss before the lease can expire. */
     private static final long GIVE_UP_AFTER = TimeUnit.SECONDS.toNanos(LocksResource.TTL - 2);
 
-    /** The node's, which is not held up while the connection's waits for the lock. */
+    /** The node's shared client, which can renew the session while the connection's client is blocked on the lock. */
     private final Client keeper;
-    /** The connection's; only this lock uses it. */
+    /** The client of the HTTP connection, which only this stream uses. */
     private final Client client;
 
     private final LongSupplier clock;
@@ -44,28 +44,31 @@ final class LockStream implements StreamSource {
 
     private @Nullable Stream stream;
     private boolean isClosed;
-    /** What the last question for the lock has found; null while one is on its way. */
+    /** The unhandled answer to the last acquire request; null while a request is in flight. */
     private @Nullable Answer found;
 
-    /** Whether that question has to be repeated at the next tick. */
+    /** Whether the acquire request must be repeated at the next tick. */
     private boolean asksAgain;
 
-    /** The token of a grant that the client has not been told yet; else 0. */
+    /** The token of a grant that has not been reported to the client yet; otherwise 0. */
     private long untold;
 
-    /** When the session was renewed, by this node's clock: the moment of asking, as the answer comes later. */
+    /**
+     * When the last successful renewal was requested, by this node's clock. The lease may start before the reply
+     * arrives.
+     */
     private long renewed;
 
-    /** Whether {@code granted} or {@code ping} waits for a renewal. */
+    /** Whether a {@code granted} or {@code ping} event is waiting for a renewal. */
     private boolean isDue;
 
     private boolean isRenewing;
 
     /**
-     * Begins with a session that is open.
+     * Creates the stream for a session that is already open.
      *
-     * @param clock monotonic, in nanoseconds
-     * @param opened when the session was asked for, by that clock
+     * @param clock a monotonic clock, in nanoseconds
+     * @param opened when {@code SESSION OPEN} was sent, by {@code clock}
      */
     LockStream(
             Client keeper,
@@ -84,19 +87,21 @@ final class LockStream implements StreamSource {
         this.open = open;
     }
 
-    /** The command that takes the lock or a place in its queue, or finds what it has taken before. */
+    /**
+     * Builds the command that acquires the lock or joins its queue. When repeated, the command finds its earlier claim.
+     */
     static Command acquire(String lock, String session, String... more) {
         return more.length == 0
                 ? Command.of("lock", "acquire", lock, "session", session, "request", 1)
                 : Command.of("lock", "acquire", lock, "session", session, "request", 1, more[0]);
     }
 
-    /** Whether the same command may find an answer later: the node could not tell, or was busy. */
+    /** Whether a retry of the command may succeed, because the outcome was unknown or the node was unavailable. */
     static boolean mayBeRepeated(Answer answer) {
         return answer.outcome() != Answer.Outcome.ANSWERED;
     }
 
-    /** Takes the answer to a question for the lock. */
+    /** Receives the answer to an acquire request. */
     synchronized void take(Answer answer) {
         found = answer;
         if (stream != null) {
@@ -133,12 +138,12 @@ final class LockStream implements StreamSource {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // never fails
+    @SuppressWarnings("FutureReturnValueIgnored") // the future never completes exceptionally
     private void ask() {
         client.ask(acquire(lock, session)).thenAccept(this::take);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // never fails
+    @SuppressWarnings("FutureReturnValueIgnored") // the future never completes exceptionally
     private void tellHolder() {
         client.send("lock", "get", lock).thenAccept(result -> {
             List<Fields> holders =
@@ -151,7 +156,7 @@ final class LockStream implements StreamSource {
         });
     }
 
-    /** Called each second. Keeps the session alive, and repeats what has failed. */
+    /** Renews the session when due and retries failed requests. Called once a second. */
     synchronized void tick() {
         if (isClosed) {
             return;
@@ -170,7 +175,10 @@ final class LockStream implements StreamSource {
         }
     }
 
-    /** Tells the client that it has the lock or its place; if the last renewal is too old for that, renews first. */
+    /**
+     * Confirms to the client that it holds the lock or is still queued. If the last renewal is too old for that, renews
+     * the session first.
+     */
     private void confirm() {
         if (clock.getAsLong() - renewed > FRESH) {
             renew();
@@ -185,7 +193,7 @@ final class LockStream implements StreamSource {
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // never fails
+    @SuppressWarnings("FutureReturnValueIgnored") // the future never completes exceptionally
     private void renew() {
         isDue = true;
         if (!isRenewing && !isClosed) {
@@ -205,7 +213,7 @@ final class LockStream implements StreamSource {
         }
     }
 
-    /** The lock is another client's, or soon will be. */
+    /** Tells the client that it has lost the lock or is about to, and closes the stream. */
     private synchronized void lose() {
         Stream to = stream;
         if (to != null && !isClosed) {
@@ -222,9 +230,9 @@ final class LockStream implements StreamSource {
         }
     }
 
-    /** Lets go. If that does not reach a leader, the session ends by itself. */
+    /** Closes the session, which releases the lock. If the command reaches no leader, the session expires instead. */
     @Override
-    @SuppressWarnings("FutureReturnValueIgnored") // never fails
+    @SuppressWarnings("FutureReturnValueIgnored") // the future never completes exceptionally
     public void closed() {
         synchronized (this) {
             isClosed = true;

@@ -13,11 +13,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tansu's {@code /api/locks/…}: a client waits for the lock and holds it for as long as its connection lasts. This node
- * keeps a session alive for it, and closes the session together with the connection.
+ * Serves Tansu's {@code /api/locks/…}: a client waits for a lock and holds it for as long as its connection is open.
+ * This node renews a session on the client's behalf, and closes the session together with the connection.
  */
 final class LocksResource implements Resource {
-    /** How long a lock outlives this node, in seconds. */
+    /** The time to live of the session, and so how long a lock stays held after this node has died. */
     static final int TTL = 15;
 
     private final Pulse pulse;
@@ -28,7 +28,7 @@ final class LocksResource implements Resource {
         pulse.every(1, () -> open.forEach(LockStream::tick));
     }
 
-    /** An image on a web page must not take a lock. */
+    /** Even a GET counts as a write, so that an image tag on a foreign web page cannot acquire a lock. */
     @Override
     public boolean changes(String method) {
         return true;

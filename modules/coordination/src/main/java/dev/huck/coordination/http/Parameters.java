@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a write says in its query, in the fields of its body and in its headers: each name may be in any of them, in any
- * case. Other names are refused, because a misspelt condition would make the write unconditional.
+ * The parameters of an HTTP write, collected from its query, its body fields and its headers; names are
+ * case-insensitive. Unknown names in the query or body are refused, because a misspelt condition would make the write
+ * unconditional.
  */
 final class Parameters {
     private static final List<String> OF_PUT = List.of("value", "ttl", "prevExist", "prevIndex", "prevValue");
@@ -22,17 +23,17 @@ final class Parameters {
     private final Map<String, byte[]> values = new HashMap<>();
 
     /**
-     * Reads a request.
+     * Collects the parameters of a request.
      *
-     * @param fields those of its body
-     * @throws IllegalArgumentException with what is wrong
+     * @param fields the fields of the request's body
+     * @throws IllegalArgumentException if a parameter is unknown or repeated, with a message for the client
      */
     Parameters(Request request, Map<String, List<String>> fields) {
         known = request.method().equals("DELETE") ? OF_DELETE : OF_PUT;
         request.query().forEach(this::addAll);
         fields.forEach(this::addAll);
         for (String name : known) {
-            // Headers arrive as one character for each byte.
+            // Header values arrive decoded as ISO-8859-1, one character for each byte.
             request.header(name)
                     .or(() -> request.header(name.replace("prev", "prev-")))
                     .ifPresent(value -> add(name, value.getBytes(StandardCharsets.ISO_8859_1)));
@@ -56,7 +57,7 @@ final class Parameters {
         }
     }
 
-    /** Whether the body's type is that of a form. */
+    /** Whether the request's content type is that of a URL-encoded form. */
     static boolean isForm(Request request) {
         String type = request.header("content-type").orElse("");
         return type.toLowerCase(Locale.ROOT).startsWith("application/x-www-form-urlencoded");

@@ -6,9 +6,12 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** The node that answers: Tansu's headers of every answer about keys. */
+/** Builds the response headers with which Tansu describes the answering node: its cluster, role, term and indexes. */
 final class Place {
-    /** Tansu's clusters are found by it. Ours have ids. */
+    /**
+     * The value of the header {@code env}. Tansu discovers clusters by this name; here it is a constant, as clusters
+     * have ids.
+     */
     static final String ENVIRONMENT = "huck";
 
     private Place() {}

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** raft-kv's {@code /keys/…/}: texts in JSON. They are the same keys as Tansu's. */
+/**
+ * Serves raft-kv's {@code /keys/…/}, which reads and writes strings wrapped in JSON. The keys are the same as those
+ * under {@code /api/keys/}.
+ */
 final class PlainKeys implements Resource {
     private static final int LONGEST = 2 << 20;
 
@@ -62,7 +65,7 @@ final class PlainKeys implements Resource {
                         : value(value));
     }
 
-    /** A missing key is an empty text. */
+    /** Converts the reply to {@code KEY GET} into a response. A missing key is returned as an empty string. */
     private static Response found(Answer answer) {
         if (answer.result() instanceof Result.Error) {
             return Problems.of(answer);

@@ -6,14 +6,17 @@ import dev.huck.service.http.Response;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The service's errors as HTTP responses. The node's own are {@link Response#error}. */
+/**
+ * Converts the error replies of the coordination service into HTTP responses. {@link Response#error} converts the
+ * errors of the engine.
+ */
 final class Problems {
     private Problems() {}
 
     /**
-     * Tells why a command failed.
+     * Returns the HTTP response for a failed command.
      *
-     * @param conflict the status if a condition was not met
+     * @param conflict the HTTP status to use if a precondition was not met
      */
     static Response of(Answer answer, int conflict) {
         String text = ((Result.Error) answer.result()).message();
@@ -34,7 +37,7 @@ final class Problems {
         return of(answer, 409);
     }
 
-    /** For requests that can't be understood. */
+    /** Returns a response with status 400, for a malformed request. */
     static CompletionStage<Response> badRequest(String text) {
         return CompletableFuture.completedFuture(Response.text(400, text));
     }

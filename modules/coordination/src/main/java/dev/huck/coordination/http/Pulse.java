@@ -9,7 +9,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One thread for what goes on beside requests, and a client for it. Both end with their node. */
+/**
+ * The thread that runs the background tasks of the HTTP endpoints, and the local client that those tasks use. Both stop
+ * when the node stops.
+ */
 final class Pulse {
     private static final Logger log = LoggerFactory.getLogger(Pulse.class);
 
@@ -34,30 +37,30 @@ final class Pulse {
         }
     }
 
-    /** May do everything: what a user may do is decided before. */
+    /** Returns a client with all permissions. Callers must check the user's permissions beforehand. */
     Client client() {
         return client;
     }
 
-    /** Runs something soon, after what was given before. Nothing happens once the node has stopped. */
+    /** Runs a task after the tasks submitted earlier. Does nothing once the node has stopped. */
     void run(Runnable task) {
         if (!thread.isShutdown()) {
             thread.execute(guarded(task));
         }
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // ends with the thread
+    @SuppressWarnings("FutureReturnValueIgnored") // the task is cancelled when the executor shuts down
     void every(int seconds, Runnable task) {
         thread.scheduleWithFixedDelay(guarded(task), seconds, seconds, TimeUnit.SECONDS);
     }
 
-    /** A mistake here must not end what all clients depend on. */
+    /** Wraps a task so that an exception is logged and does not cancel a periodic task that all clients depend on. */
     private static Runnable guarded(Runnable task) {
         return () -> {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                log.error("a task beside the requests of HTTP failed", e);
+                log.error("a background task of the HTTP endpoints failed", e);
             }
         };
     }

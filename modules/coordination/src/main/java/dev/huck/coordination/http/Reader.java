@@ -10,8 +10,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that reads the changes of a key, or also of all below it. Only {@link Changes} uses it once it is open, but
- * for the methods of {@link StreamSource}.
+ * An HTTP client that receives the changes of a key or a subtree. Once its stream is open, only {@link Changes} calls
+ * it, apart from the methods of {@link StreamSource}.
  */
 final class Reader implements StreamSource {
     private final Changes changes;
@@ -21,16 +21,16 @@ final class Reader implements StreamSource {
     private volatile @Nullable Stream stream;
     private volatile boolean isClosed;
     private volatile Runnable leaveIsolation = () -> {};
-    /** All that it wants up to this change was written. */
+    /** All matching changes up to this number have been written to the stream. */
     private long position;
 
     private boolean isBusy;
 
     /**
-     * Creates a reader.
+     * Creates a subscriber that starts after a given change.
      *
-     * @param isOfTree whether it wants what is below the key too
-     * @param position the last change that it knows
+     * @param isOfTree whether the subscriber also receives changes below the key
+     * @param position the number of the last change that the client has seen
      */
     Reader(Changes changes, String key, boolean isOfTree, long position) {
         this.changes = changes;
@@ -39,7 +39,10 @@ final class Reader implements StreamSource {
         this.position = position;
     }
 
-    /** Where to go on if the connection is lost before anything came. */
+    /**
+     * First sends the start position as an event id, so that the client can resume if the connection is lost before the
+     * first event.
+     */
     @Override
     public void opened(Stream opened) {
         stream = opened;
@@ -80,7 +83,7 @@ final class Reader implements StreamSource {
         position = Math.max(position, id);
     }
 
-    /** Whether changes are being read for it. */
+    /** Whether a read of changes for this subscriber is in flight. */
     boolean isBusy() {
         return isBusy;
     }
@@ -102,14 +105,14 @@ final class Reader implements StreamSource {
         }
     }
 
-    /** Says up to where it knows everything, unless another node has told it more. */
+    /** Sends the current position as a heartbeat, unless another node has already sent the client later changes. */
     void heartbeat(long id, ByteBuffer text) {
         if (position <= id && isWritable()) {
             write(id, text);
         }
     }
 
-    /** Ends it, as changes after that position are no longer kept. */
+    /** Closes the stream because the changes after the given position have left the history. */
     void gone(long after) {
         Stream open = stream;
         if (open != null) {
@@ -117,14 +120,17 @@ final class Reader implements StreamSource {
         }
     }
 
-    /** Without an id, so that a browser that ignores this is told again, and never skips silently. */
+    /**
+     * Sends the event {@code gone} and closes the stream. The event has no id, so a browser that ignores it and
+     * reconnects gets it again, and never skips changes silently.
+     */
     static void sayGone(Stream stream, long after) {
         stream.write(ServerSentEvent.retry(Duration.ofSeconds(10)));
         stream.write(ServerSentEvent.of(null, "gone", Json.text(Map.of("after", after, "do", WHAT_TO_DO))));
         stream.close();
     }
 
-    /** Ends a stream that can be continued later, or on another node. */
+    /** Sends the event {@code unavailable} and closes the stream. The client can resume later or on another node. */
     static void sayUnavailable(Stream stream, String advice) {
         stream.write(ServerSentEvent.of(null, "unavailable", Json.text(Map.of("do", advice))));
         stream.close();

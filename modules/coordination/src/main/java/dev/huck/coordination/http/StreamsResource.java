@@ -14,7 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** The changes of a key, from now on or after the last one that a reader has seen. */
+/**
+ * Streams the changes of a key as server-sent events, starting now or after the last change that the client has seen.
+ */
 final class StreamsResource implements Resource {
     private static final String NOT_NOW = "this node can't tell what has changed; try again, or on another node";
 
@@ -27,7 +29,7 @@ final class StreamsResource implements Resource {
     @Override
     public CompletionStage<Response> answer(Request request) {
         String after = request.query("after").orElse(null);
-        // A browser repeats the address that it began with, and says in the header how far it came.
+        // A reconnecting browser repeats its original URL, and sends its real position in the Last-Event-ID header.
         String last = request.header("last-event-id").orElse(after);
         if (last != null && !last.matches("\\d{1,18}")) {
             return Problems.badRequest("the last event's id is a number");
@@ -52,7 +54,7 @@ final class StreamsResource implements Resource {
             if (window == null) {
                 return unavailable(request);
             }
-            // A number that nobody has reached is of another history, before a backup was restored.
+            // A change number that this cluster has not reached comes from another cluster, or from before a restore.
             if (window.isGone() || last > window.newest()) {
                 return gone(request, last);
             }
@@ -66,7 +68,10 @@ final class StreamsResource implements Resource {
         return Response.events(reader).with(Place.headers(request.node()));
     }
 
-    /** Browsers give up after any other status than 200, and don't tell their page why. */
+    /**
+     * Reports that changes are no longer kept. A browser gets this as an event with status 200, because after any other
+     * status it gives up without telling the page why.
+     */
     private static Response gone(Request request, long last) {
         if (request.header("last-event-id").isPresent()) {
             return Response.events(new Farewell(stream -> Reader.sayGone(stream, last)))
@@ -76,14 +81,17 @@ final class StreamsResource implements Resource {
                 .with(Place.headers(request.node()));
     }
 
-    /** As for {@link #gone}: a browser has to keep trying until the cluster has a leader again. */
+    /**
+     * Reports that the node cannot serve the stream now. A browser gets status 200, as in {@link #gone}, so that it
+     * keeps retrying until the cluster has a leader again.
+     */
     private static Response unavailable(Request request) {
         return request.header("last-event-id").isPresent()
                 ? Response.events(new Farewell(stream -> Reader.sayUnavailable(stream, NOT_NOW)))
                 : Response.text(503, NOT_NOW).with("retry-after", "1");
     }
 
-    /** Says that it is over. */
+    /** A stream that sends one final event and closes. */
     private record Farewell(Consumer<Stream> words) implements StreamSource {
         @Override
         public void opened(Stream stream) {

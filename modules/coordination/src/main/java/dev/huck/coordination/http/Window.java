@@ -6,16 +6,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of the changes that the state keeps, as {@code CHANGES} returns it.
+ * A parsed reply to {@code CHANGES}: a range of the change history.
  *
- * @param isGone whether changes are missing before the first one
+ * @param isGone whether the requested changes have already left the history
  * @param newest the number of the newest change that this node has applied
- * @param until nothing up to this change is missing in the events
- * @param events as many as fit into a reply
+ * @param until the events include every matching change up to this number
+ * @param events the matching changes, as many as fit into one reply
  */
 record Window(boolean isGone, long newest, long until, List<Fields> events) {
 
-    /** Reads a reply; null if the node could not answer now. */
+    /** Parses a reply; returns null for any error other than {@code GONE}. */
     static @Nullable Window of(Answer answer) {
         if (answer.result() instanceof Result.Error error) {
             return error.message().startsWith("GONE ") ? new Window(true, 0, 0, List.of()) : null;

@@ -1,2 +1,5 @@
-/** The service by HTTP: Tansu's resources and raft-kv's. They run the same commands as clients of Redis. */
+/**
+ * The HTTP endpoints of the coordination service, compatible with Tansu and raft-kv. They run the same commands as
+ * Redis clients do.
+ */
 package dev.huck.coordination.http;

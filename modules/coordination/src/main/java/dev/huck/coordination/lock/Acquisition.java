@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.UUID;
 
 /**
- * The commands that acquire something, or wait for it. A claim is replicated state, the connection that waits for it is
- * not: the same request, sent again to any node, finds its claim. A command that runs again after it has waited only
- * checks what has become of its claim.
+ * Runs the commands that acquire a lock, leadership, permits or a barrier, and may block. A claim is replicated state,
+ * but the blocked connection is not, so the same request sent again to any node finds its claim. A blocked command that
+ * is woken up only checks the state of its claim.
  */
 final class Acquisition {
     static final String ENDED =
@@ -62,7 +62,10 @@ final class Acquisition {
         }
     }
 
-    /** A request that finds a claim gets that claim's token, so it must not ask for anything else. */
+    /**
+     * A request that finds an existing claim gets that claim's token, so it must ask for the same mode, permits and
+     * value.
+     */
     private static void requireSame(Claim claim, Demand demand) {
         if (claim.isShared && !demand.isShared) {
             throw new CommandException(
@@ -92,7 +95,7 @@ final class Acquisition {
 
     private void granted(Claim claim, Reply reply) {
         if (claim.session.isOwn && claim.place.kind == Kind.BARRIER) {
-            locks.end(claim.session); // Nothing is held after a barrier.
+            locks.end(claim.session); // A party holds nothing after it has passed a barrier.
         } else if (claim.session.isOwn) {
             locks.renew(claim.session);
         }
@@ -102,7 +105,7 @@ final class Acquisition {
     private void waitFor(Claim claim, Demand demand, WriteContext context, Reply reply) {
         long now = locks.clock.now();
         locks.patience(claim, demand.patience < Claim.NEVER - now ? now + demand.patience : Claim.NEVER);
-        // Its patience is the claim's, which outlives the connection.
+        // The timeout is stored in the claim, which outlives the connection, so the command blocks without one.
         if (!context.await(Duration.ZERO, topic(demand, claim.session))) {
             locks.withdraw(claim, demand.request);
             reply.error(
@@ -115,7 +118,7 @@ final class Acquisition {
         return Topics.bytes(Topics.request(demand.path, session.id, demand.as, demand.request));
     }
 
-    /** It has waited, and something has changed. */
+    /** Checks the claim of a blocked command that has been woken up. */
     private void look(Demand demand, WriteContext context, Reply reply) {
         UUID id = demand.session != null ? demand.session : demand.own;
         Session session = id == null ? null : locks.sessions.find(id);
@@ -165,7 +168,7 @@ final class Acquisition {
         return locks.open(demand.own, demand.label == null ? "" : demand.label, demand.ttl, true);
     }
 
-    /** Finds what is wanted, or makes it; nothing is changed yet. */
+    /** Finds the primitive that a request names, or creates it without adding it to the state yet. */
     private Place place(Demand demand) {
         Place place = locks.places.get(demand.path);
         if (place == null && demand.kind == Kind.SEMAPHORE) {

@@ -9,9 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.UUID;
 
-/** Reads single arguments. Errors say how to write them. */
+/** Parses single arguments of lock commands. The error replies describe the expected form. */
 final class Arguments {
-    /** In bytes. */
     private static final int LONGEST_TEXT = 1024;
 
     private static final long SECOND = 1_000_000_000L;
@@ -43,18 +42,18 @@ final class Arguments {
                 return id;
             }
         } catch (IllegalArgumentException e) {
-            // Said below, as shorter forms that Java accepts.
+            // Reported below, like the abbreviated UUIDs that Java accepts.
         }
         throw new CommandException("ERR a session's id is what SESSION OPEN has returned, such as"
                 + " 6f1c2a34-5b7d-4e8f-9a0b-1c2d3e4f5a6b");
     }
 
-    /** A number from 1. */
+    /** Parses an integer of at least 1. */
     static long positive(Command command, int argument, String what) {
         return between(command, argument, what, 1, Long.MAX_VALUE);
     }
 
-    /** A token; 0 is older than all. */
+    /** Parses a fencing token; 0 is lower than all granted tokens. */
     static long token(Command command, int argument) {
         return between(command, argument, "a token", 0, Long.MAX_VALUE);
     }
@@ -81,7 +80,7 @@ final class Arguments {
         return number;
     }
 
-    /** How long to wait; parts of a second are fine. */
+    /** Parses a timeout in seconds, which may have a fraction, and returns it in nanoseconds. */
     static long wait(Command command, int argument) {
         String text = command.string(argument);
         if (text.matches("[0-9]{1,8}([.][0-9]{1,9})?")) {

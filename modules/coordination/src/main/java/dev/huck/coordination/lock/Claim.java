@@ -3,9 +3,11 @@ package dev.huck.coordination.lock;
 import java.util.Comparator;
 import java.util.TreeSet;
 
-/** A place in a queue, and later what was granted. */
+/**
+ * A session's claim on a lock, election, semaphore or barrier. The claim first waits in the queue, and is then granted.
+ */
 final class Claim {
-    /** A time that never comes. */
+    /** The deadline of a claim that waits without a timeout. */
     static final long NEVER = Long.MAX_VALUE;
 
     static final Comparator<Claim> ORDER = Comparator.comparing((Claim each) -> each.place.path)
@@ -16,11 +18,11 @@ final class Claim {
             Comparator.comparingLong((Claim each) -> each.until).thenComparing(ORDER);
 
     /**
-     * Who holds it within a session, such as a thread. With a semaphore, each request is a holder of its own, because
-     * permits add up.
+     * Identifies a holder within a session, such as a thread. For a semaphore, each request is a separate holder,
+     * because permits add up.
      *
-     * @param as the name that the client gives
-     * @param request its number with a semaphore; else 0
+     * @param as the holder's name, from the option {@code AS}
+     * @param request the request number for a semaphore; otherwise 0
      */
     record Holder(String as, long request) implements Comparable<Holder> {
         @Override
@@ -34,18 +36,21 @@ final class Claim {
     final Session session;
     final Holder holder;
     final boolean isShared;
-    /** The permits that it takes of a semaphore; otherwise 1. */
+    /** The number of permits that this claim takes from a semaphore; otherwise 1. */
     final int permits;
-    /** What a candidate stands for, such as its address; else empty. */
+    /** The value of a candidate in an election, such as its address; otherwise empty. */
     final String value;
 
-    /** A holder that has acquired several times has to release as often. 0 is a request without a number. */
+    /**
+     * The numbers of the requests that acquired this claim; each must be released. 0 stands for a request without a
+     * number.
+     */
     final TreeSet<Long> requests = new TreeSet<>();
 
-    /** 0 while it waits. */
+    /** The fencing token; 0 while the claim is waiting. */
     long token;
 
-    /** When to give up waiting, on the lease clock. {@link Locks} is sorted by it. */
+    /** When the claim stops waiting, on the lease clock. {@link Locks} keeps a set that is sorted by this field. */
     long until = NEVER;
 
     Claim(Place place, Session session, Holder holder, boolean isShared, int permits, String value) {

@@ -9,7 +9,9 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The commands for existing claims. Those that acquire are in {@link Acquisition}. */
+/**
+ * Runs the commands that release, renew and show existing claims. {@link Acquisition} runs the commands that acquire.
+ */
 final class ClaimCommands {
     private final Locks locks;
     private final Report report;
@@ -56,7 +58,7 @@ final class ClaimCommands {
         Claim claim = granted(command, kind);
         Long request = request(command);
         if (claim != null && request == null && claim.requests.size() > 1) {
-            // Releasing any one of them would not be safe either: a repeated command would release the next.
+            // Releasing an arbitrary request would be unsafe too: a retry of the command would release another one.
             throw new CommandException("ERR this token was acquired " + claim.requests.size()
                     + " times, and nothing was released: name the one to release with REQUEST and its number");
         }
@@ -107,7 +109,7 @@ final class ClaimCommands {
                 : place.granted.firstEntry().getValue();
     }
 
-    /** Waits for a leader that the client does not know yet. */
+    /** Blocks until the election has a leader whose token is larger than the token in the command. */
     void observe(WriteContext context, Command command, Reply reply) {
         Claim leader = leader(command);
         if (leader != null && leader.token > Arguments.token(command, 2)) {
@@ -117,7 +119,7 @@ final class ClaimCommands {
         }
     }
 
-    /** Leaves a double barrier, and waits for the others. */
+    /** Leaves a double barrier, and blocks until the other parties have left too. */
     void leave(WriteContext context, Command command, Reply reply) {
         Place place = find(command, Kind.DOUBLE_BARRIER);
         long token = Arguments.token(command, 2);

@@ -7,27 +7,27 @@ import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** What a command asks for that may have to wait: {@code LOCK ACQUIRE} and its like. */
+/** The parsed arguments of {@code LOCK ACQUIRE} or of another command that acquires something and may block. */
 final class Demand {
     static final long DEFAULT_TTL = 30_000_000_000L;
 
     final Kind kind;
     final String path;
-    /** What a candidate stands for; else empty. */
+    /** The value of a candidate in an election; otherwise empty. */
     final String value;
 
-    /** Those of a semaphore that are wanted, else 1. */
+    /** The number of permits requested from a semaphore; otherwise 1. */
     int permits = 1;
 
-    /** How many a barrier waits for, else 1. */
+    /** The number of parties that a barrier waits for; otherwise 1. */
     final int parties;
 
     boolean isShared;
-    /** The client's; null if the command has one of its own. */
+    /** The session that the client named; null if the command uses an implicit session. */
     @Nullable
     UUID session;
 
-    /** The command's own session, named by the client's node. */
+    /** The id of the command's implicit session, chosen by the client's node. */
     @Nullable
     UUID own;
 
@@ -37,13 +37,12 @@ final class Demand {
     String label;
 
     String as = "";
-    /** 0 for none. */
+    /** The request number; 0 if the client gave none. */
     long request;
 
-    /** In nanoseconds. */
     long patience = Claim.NEVER;
 
-    /** Whether to answer at once, and keep the place. */
+    /** Whether the option {@code QUEUE} was given: the command replies at once, and its claim stays in the queue. */
     boolean stays;
 
     private Demand(Kind kind, Command command) {
@@ -54,11 +53,11 @@ final class Demand {
     }
 
     /**
-     * Reads a command.
+     * Parses an acquire command.
      *
-     * @param kind of what it wants
+     * @param kind the kind of primitive that the command acquires
      * @param command the command; its first argument is the subcommand
-     * @throws CommandException if it is invalid
+     * @throws CommandException if the command is invalid
      */
     static Demand of(Kind kind, Command command) {
         Demand demand = new Demand(kind, command);
@@ -74,7 +73,7 @@ final class Demand {
         return demand;
     }
 
-    /** @return the number of arguments before the options */
+    /** Returns the number of arguments before the options. */
     static int fixed(Kind kind) {
         return kind == Kind.ELECTION || kind.gathers() ? 3 : 2;
     }

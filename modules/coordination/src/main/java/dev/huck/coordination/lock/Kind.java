@@ -2,7 +2,7 @@ package dev.huck.coordination.lock;
 
 import java.io.IOException;
 
-/** What a path stands for. */
+/** The kinds of synchronization primitive that a path can name. */
 enum Kind {
     LOCK(0, "lock"),
     ELECTION(1, "election"),
@@ -10,7 +10,7 @@ enum Kind {
     BARRIER(3, "barrier"),
     DOUBLE_BARRIER(4, "double-barrier");
 
-    /** In snapshots, so it stays. */
+    /** Stored in snapshots, so it must never change. */
     final int code;
 
     private final String word;
@@ -29,12 +29,12 @@ enum Kind {
         throw new IOException("the locks have a kind " + code + ", which this version does not know");
     }
 
-    /** @return whether the parties wait for each other, and not for earlier holders */
+    /** Whether this is a single or double barrier, whose parties wait for each other and not for earlier holders. */
     boolean gathers() {
         return this == BARRIER || this == DOUBLE_BARRIER;
     }
 
-    /** @return the name, for people */
+    /** Returns the name that replies show. */
     @Override
     public String toString() {
         return word;

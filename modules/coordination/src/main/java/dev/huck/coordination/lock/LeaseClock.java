@@ -5,18 +5,19 @@ import java.io.DataOutput;
 import java.io.IOException;
 
 /**
- * The clock by which leases end. It follows replicated time, but no entry moves it by more than a second: after an election, or when
- * a leader's clock was set forward, replicated time jumps, and all leases would end before their owners could renew them.
+ * The clock by which leases expire. It follows replicated time, but no log entry advances it by more than a second.
+ * Replicated time jumps after an election or when the leader's clock is set forward, and without this limit all leases
+ * would expire before their owners could renew them.
  */
 final class LeaseClock {
     private static final long LONGEST_STEP = 1_000_000_000L;
-    /** While anything may end, time is written to the log this often. */
+    /** While any session is open, the current time is written to the log at this interval. */
     private static final long PACE = 500_000_000L;
 
     private long now;
     private long stamp;
 
-    /** A command runs at this replicated time. */
+    /** Advances the clock for a command that runs at the given replicated time. */
     void follow(long nanos) {
         if (nanos > stamp) {
             now += Math.min(nanos - stamp, LONGEST_STEP);
@@ -28,7 +29,7 @@ final class LeaseClock {
         return now;
     }
 
-    /** @return in replicated time, when to look whether a lease has ended */
+    /** Returns the replicated time at which to check next whether a lease has expired. */
     long nextLook(long firstDeadline) {
         return firstDeadline <= now ? stamp : stamp + PACE;
     }

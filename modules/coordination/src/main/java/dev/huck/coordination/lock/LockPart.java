@@ -13,24 +13,24 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Supplier;
 
-/** Locks, elections, semaphores and barriers, and the sessions that hold them. */
+/** The feature that provides locks, elections, semaphores and barriers, and the sessions that hold them. */
 public final class LockPart implements Part {
-    /** How many leases are ended together before other commands get their turn. */
+    /** The maximum number of leases that expire in one step, so that other commands are not delayed for long. */
     static final int MOST_AT_ONCE = 1_000;
 
     final Topics topics = new Topics();
     final Locks locks = new Locks(topics);
     private final OwnSession ownSession;
 
-    /** Creates the part; nothing is locked. */
+    /** Creates the feature with random ids for implicit sessions. */
     public LockPart() {
         this(UUID::randomUUID);
     }
 
     /**
-     * For tests that can be repeated.
+     * Creates the feature with given session ids, for reproducible tests.
      *
-     * @param ids for the sessions that commands have of their own; called by any thread
+     * @param ids supplies the ids of implicit sessions; may be called on any thread
      */
     LockPart(Supplier<UUID> ids) {
         this.ownSession = new OwnSession(ids);
@@ -82,11 +82,11 @@ public final class LockPart implements Part {
     }
 
     /**
-     * Whether a token still holds what it was granted for; a guard for changes elsewhere in the state.
+     * Whether a fencing token is still valid. {@code CAS} uses this to guard changes of the tree.
      *
-     * @param path of the lock
-     * @param token from when it was granted
-     * @return false if it was released or lost since
+     * @param path the path of the lock
+     * @param token the token that was returned when the lock was granted
+     * @return false if the lock has been released or lost since
      */
     public boolean holds(String path, long token) {
         Place place = locks.places.get(path);

@@ -9,19 +9,22 @@ import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.UUID;
 
-/** The state as bytes: equal states have equal bytes. */
+/** Writes and reads the lock section of a snapshot. Equal states produce equal bytes. */
 final class LockSnapshot {
     private static final int FORMAT = 1;
 
     private LockSnapshot() {}
 
-    /** Copies the state, which is quick enough to do between two commands: {@link Locks} limits how much there is. */
+    /**
+     * Serializes the state into memory. This is fast enough to run between two commands, because {@link Locks} limits
+     * the size of the state.
+     */
     static byte[] copy(Locks locks) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try {
             write(locks, new DataOutputStream(bytes));
         } catch (IOException e) {
-            throw new UncheckedIOException(e); // Memory does not fail in this way.
+            throw new UncheckedIOException(e); // Writing to memory does not fail.
         }
         return bytes.toByteArray();
     }
@@ -74,7 +77,7 @@ final class LockSnapshot {
         }
     }
 
-    /** Reads what {@link #copy} wrote, and no further. */
+    /** Reads exactly the bytes that {@link #copy} wrote. */
     static void read(DataInput in, Locks locks) throws IOException {
         int format = in.readInt();
         if (format != FORMAT) {

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** The commands, with their help. */
+/** Declares the commands for sessions, locks, elections, semaphores and barriers, with their help texts. */
 final class LockTable {
     private static final String[] OPTIONS = {
         "[SESSION id]", "[AS name]", "[REQUEST number]", "[TTL seconds]", "[LABEL text]", "[WAIT seconds|QUEUE]"
@@ -98,7 +98,7 @@ final class LockTable {
         others(table, "barrier", Kind.DOUBLE_BARRIER, Kind.BARRIER);
     }
 
-    /** All commands here are about one path, which rights may depend on. */
+    /** Declares the command's path as its key, so that ACL key patterns apply to it. */
     private static CommandSpec at(CommandSpec spec) {
         return spec.keys(2, 2, 1).check(command -> PathArgument.of(command, 1));
     }
@@ -154,13 +154,14 @@ final class LockTable {
                         summary, "path"));
     }
 
-    /** Ends what has expired before the command runs. */
+    /** Wraps a handler so that overdue sessions and waits expire before the command runs. */
     private WriteHandler expiring(WriteHandler handler) {
         return waiting(handler, command -> false);
     }
 
     /**
-     * A command that waits can't wake others. So it leaves what has expired to the next tick, which follows at once.
+     * Like {@link #expiring}, but skips the expiry if the command may block, because a command that blocks cannot wake
+     * up other commands. The next tick, which follows at once, does the expiry instead.
      */
     private WriteHandler waiting(WriteHandler handler, Predicate<Command> mayWait) {
         return (context, command, reply) -> {

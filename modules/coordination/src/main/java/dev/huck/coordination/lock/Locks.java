@@ -12,17 +12,23 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who holds what, who waits, and until when: the whole state, the same on every node. It knows neither commands nor
- * connections. A request that waits, or whose reply was lost, is found again by its session, holder and number.
+ * The replicated state of all locks: holders, waiters and their deadlines. It knows neither commands nor connections. A
+ * request that is blocked, or whose reply was lost, is found again by its session, holder and request number.
  *
- * <p><b>Rules.</b> First come, first served. Every grant has a token, from one counter for everything that never goes
- * back, not even if a lock is deleted and created again. A session whose lease ends loses everything that it holds.
+ * <p><b>Rules.</b> Claims are granted in order of arrival. Every grant has a fencing token from one global counter,
+ * which never decreases, even if a lock is deleted and created again. A session whose lease expires loses everything
+ * that it holds.
  */
 final class Locks {
-    /** In all, with the paths in use: they are copied for each snapshot while commands wait. */
+    /**
+     * Limits the claims and the paths in use together, because commands are delayed while they are copied for a
+     * snapshot.
+     */
     static final int MOST_CLAIMS = 200_000;
 
-    /** How often a waiting command with a session of its own is asked whether its client is still there. */
+    /**
+     * How often a blocked command with an implicit session is woken up, to check that its client is still connected.
+     */
     private static final long ASK_EVERY = 5_000_000_000L;
 
     final LeaseClock clock = new LeaseClock();
@@ -40,14 +46,14 @@ final class Locks {
     Session open(UUID id, String label, long ttl, boolean isOwn) {
         Session old = sessions.find(id);
         if (old != null) {
-            end(old); // Its lease has ended, but it was not removed yet.
+            end(old); // The old session's lease has expired, but the session has not been removed yet.
         }
         Session session = new Session(id, label, ttl, isOwn);
         sessions.add(session, clock.now() + (isOwn ? ASK_EVERY : ttl));
         return session;
     }
 
-    /** @return the session; null if its lease has ended, even if it was not removed yet */
+    /** Returns a session; null if it is unknown or its lease has expired, even if it has not been removed yet. */
     @Nullable
     Session live(UUID id) {
         Session session = sessions.find(id);
@@ -59,7 +65,7 @@ final class Locks {
         sessions.extend(session, clock.now() + session.ttl);
     }
 
-    /** The command of an own session is still there, and goes on waiting. */
+    /** Extends an implicit session whose blocked command has answered the probe and keeps waiting. */
     void stillWaits(Session session) {
         session.isAsked = false;
         sessions.extend(session, clock.now() + ASK_EVERY);
@@ -70,17 +76,19 @@ final class Locks {
         sessions.remove(session);
         List<Claim> lost = new ArrayList<>(session.claims);
         lost.forEach(this::drop);
-        // Only then, or it would be given what it still waits for.
+        // Grant only after all claims are dropped, or the ended session could be granted a claim that it still waits
+        // for.
         lost.stream().map(claim -> claim.place).distinct().forEach(this::serve);
     }
 
     /**
-     * Ends leases and waits whose time is over, in the same order on every node.
+     * Expires overdue leases and waits, in the same order on every node.
      *
-     * @param most how many at once, so that other commands get their turn
+     * @param most the maximum number of leases, and of waits, to expire in this call, so that other commands can run
      */
     void expire(int most) {
-        // Divided before any of them ends, as that may let others in, whose commands then have to be asked.
+        // Classify the sessions before ending any, because ending one may grant claims of others and start their
+        // probes.
         List<Session> over = new ArrayList<>();
         List<Session> waiting = new ArrayList<>();
         for (Session due : sessions.due(clock.now(), most)) {
@@ -99,7 +107,10 @@ final class Locks {
         return !session.claims.isEmpty() && !session.claims.first().isGranted();
     }
 
-    /** Its command runs again at once, if its client is still there. If not, the session ends with the next command or tick. */
+    /**
+     * Wakes up the blocked command of an implicit session. If the client is still connected, the command runs again at
+     * once; otherwise the session expires with the next command or tick.
+     */
     private void ask(Session session) {
         session.isAsked = true;
         sessions.extend(session, clock.now());
@@ -120,7 +131,7 @@ final class Locks {
         }
     }
 
-    /** Joins the queue, and is served at once if nobody is before it. */
+    /** Appends a claim to its queue, and grants it at once if possible. */
     void add(Claim claim, long request) {
         Place place = claim.place;
         places.putIfAbsent(place.path, place);
@@ -131,7 +142,7 @@ final class Locks {
         serve(place);
     }
 
-    /** Sets when a claim gives up waiting. */
+    /** Sets the time at which a waiting claim times out. */
     void patience(Claim claim, long until) {
         if (!claim.isGranted()) {
             impatient.remove(claim);
@@ -143,10 +154,10 @@ final class Locks {
     }
 
     /**
-     * Releases what was granted, or gives up a place in the queue.
+     * Releases a granted claim, or removes a waiting claim from its queue.
      *
-     * @param request one of those by which it was acquired; null for all
-     * @return false if that is over already
+     * @param request the number of one of the requests that acquired the claim; null for all of them
+     * @return false if that request has already finished
      */
     boolean release(Claim claim, @Nullable Long request) {
         if (request == null) {
@@ -181,8 +192,8 @@ final class Locks {
     }
 
     /**
-     * Changes the number of permits of a semaphore. Requests for more than that are dropped: they would wait forever,
-     * and hold up others.
+     * Changes the number of permits of a semaphore. Waiting claims for more permits than that are dropped, because they
+     * would wait forever and block the claims behind them.
      */
     void resize(Place semaphore, int permits) {
         semaphore.capacity = permits;
@@ -217,7 +228,7 @@ final class Locks {
         claim.requests.forEach(request -> wakeups.changed(claim, request));
     }
 
-    /** Gives what is free to those who have waited longest. */
+    /** Grants the claims at the head of the queue for as long as they fit. */
     void serve(Place place) {
         for (Claim next = place.next(); next != null; next = place.next()) {
             grant(next);
@@ -255,10 +266,10 @@ final class Locks {
     }
 
     /**
-     * Begins a cluster that was restored from a backup. The old cluster may have granted more tokens since, so new ones
-     * must be larger. No session is left.
+     * Ends all sessions in a cluster that was restored from a backup, and raises the token counter. The old cluster may
+     * have granted more tokens after the backup, and new tokens must be larger than those.
      *
-     * @param micros since the epoch: more than any count of tokens, and exact in JavaScript
+     * @param micros the time in microseconds since the epoch, which exceeds any token count and is exact in JavaScript
      */
     void afterBackup(long micros) {
         lastToken = Math.max(lastToken, micros);
@@ -267,7 +278,7 @@ final class Locks {
         }
     }
 
-    /** @return in replicated time, when something may be over */
+    /** Returns the replicated time at which a lease or wait may expire next. */
     long nextTick() {
         Session first = sessions.first();
         if (first == null) {
@@ -277,14 +288,14 @@ final class Locks {
         return clock.nextLook(Math.min(first.deadline, waits));
     }
 
-    /** @return those whose path has this prefix */
+    /** Returns the primitives whose path has the given prefix. */
     Collection<Place> below(String prefix) {
         SortedMap<String, Place> from = places.tailMap(prefix);
         return Collections.unmodifiableCollection(
                 from.headMap(prefix + Character.MAX_VALUE).values());
     }
 
-    /** Adds a claim of a snapshot. */
+    /** Adds a claim that was read from a snapshot. */
     void restore(Claim claim) {
         claim.session.claims.add(claim);
         claims++;

@@ -11,11 +11,12 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 /**
- * Makes one command enough to acquire a lock: if it names no session, it gets one of its own. The client's node chooses
- * the id, because the command has to find the session again after it has waited.
+ * Adds an implicit session to an acquire command that names no session, so that one command is enough to acquire a
+ * lock. The client's node chooses the session id, because the command must find its session again after it has been
+ * blocked.
  */
 final class OwnSession {
-    /** By their full names. Filled before the first command arrives. */
+    /** The acquire commands by their full names. Filled before the first command arrives. */
     private final Map<String, Kind> acquiring = new HashMap<>();
 
     private final Supplier<UUID> ids;
@@ -24,12 +25,12 @@ final class OwnSession {
         this.ids = ids;
     }
 
-    /** Adds a subcommand that acquires something, such as {@code lock|acquire}. */
+    /** Registers a subcommand that acquires something, such as {@code lock|acquire}. */
     void add(String name, Kind kind) {
         acquiring.put(name, kind);
     }
 
-    /** @return the command itself if it needs nothing, or is invalid */
+    /** Returns the command with an implicit session added; unchanged if it needs none or is invalid. */
     Command complete(Caller caller, Command command) {
         if (command.count() == 0) {
             return command;
@@ -49,7 +50,7 @@ final class OwnSession {
         for (int at = 0; at < command.count(); at++) {
             words.add(command.bytes(at));
         }
-        // Before the client's own options, of which the last may lack its value.
+        // Insert before the client's options, because the last of those may lack its value.
         words.addAll(Demand.fixed(kind), List.of("OWN", ids.get()));
         if (!hasLabel) {
             String client = caller.name().isEmpty() ? caller.remote() : caller.name();

@@ -8,14 +8,15 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A session's past requests. A delayed copy of one must not claim anything again, because nobody would release it. For
- * barriers, which leave no other trace, the token is kept for clients that have missed the reply.
+ * Remembers the finished requests of a session. A delayed duplicate of such a request must not acquire anything again,
+ * because no client would release it. For barriers, which keep no claim, the token is stored for clients that missed
+ * the reply.
  */
 final class PastRequests {
-    /** Nothing is known of such a request. */
+    /** The request is not known to have finished. */
     static final long UNKNOWN = -1;
 
-    /** It is over, without a token to show. */
+    /** The request has finished, and has no token to return. */
     static final long OVER = 0;
 
     private static final int MOST = 64;
@@ -26,18 +27,18 @@ final class PastRequests {
             .thenComparing(Request::path)
             .thenComparing(Request::as);
 
-    /** All numbers up to this one are over. */
+    /** All requests with numbers up to this one have finished. */
     private long floor;
 
     private final TreeMap<Request, Long> tokens = new TreeMap<>(ORDER);
 
-    /** @return the token; {@link #OVER} or {@link #UNKNOWN} */
+    /** Returns the token of a finished barrier request, or else {@link #OVER} or {@link #UNKNOWN}. */
     long find(long number, String path, String as) {
         Long token = tokens.get(new Request(number, path, as));
         return token != null ? token : number > 0 && number <= floor ? OVER : UNKNOWN;
     }
 
-    /** A request without a number can be made again. */
+    /** Forgets the finished request without a number, because such a request may be made again. */
     void forget(String path, String as) {
         tokens.remove(new Request(0, path, as));
     }
@@ -52,7 +53,10 @@ final class PastRequests {
         }
     }
 
-    /** Most clients count one by one, so that one number says it all. */
+    /**
+     * Whether an entry can be merged into {@link #floor}. Most clients number their requests consecutively, so the
+     * floor alone describes them.
+     */
     private boolean isNext(Map.Entry<Request, Long> first) {
         return first != null && first.getValue() == OVER && first.getKey().number <= floor + 1;
     }

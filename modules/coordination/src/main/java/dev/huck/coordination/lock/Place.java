@@ -9,22 +9,22 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** A lock, election, semaphore or barrier: who holds it, and who waits. */
+/** A lock, election, semaphore or barrier, with its holders and its queue of waiting claims. */
 final class Place {
     private record Key(UUID session, Claim.Holder holder) {}
 
     final String path;
     final Kind kind;
-    /** The permits of a semaphore, or how many a barrier waits for; else 1. */
+    /** The number of permits of a semaphore, or of parties of a barrier; otherwise 1. */
     int capacity;
 
-    /** The first token of those who are inside a double barrier together. */
+    /** The lowest token of the parties that entered a double barrier in the current round. */
     long opened;
 
-    /** By token, and so in the order in which they were granted. */
+    /** The granted claims by token, and so in the order in which they were granted. */
     final TreeMap<Long, Claim> granted = new TreeMap<>();
 
-    /** In order of arrival. */
+    /** The waiting claims, in order of arrival. */
     final LinkedHashSet<Claim> queue = new LinkedHashSet<>();
 
     private final Map<Key, Claim> claims = new HashMap<>();
@@ -36,7 +36,7 @@ final class Place {
         this.capacity = capacity;
     }
 
-    /** Refuses commands that are meant for something else. */
+    /** Throws {@code WRONGTYPE} unless this primitive is of one of the given kinds. */
     void require(Kind... wanted) {
         if (!List.of(wanted).contains(kind)) {
             throw new CommandException("WRONGTYPE " + path + " is in use as " + kind + ", not as " + wanted[0]);
@@ -53,7 +53,7 @@ final class Place {
         queue.add(claim);
     }
 
-    /** Grants a claim: the first in the queue, or one that a snapshot shows as granted. */
+    /** Grants a claim that is first in the queue, or that a snapshot shows as granted. */
     void grant(Claim claim, long token) {
         queue.remove(claim);
         claims.put(new Key(claim.session.id, claim.holder), claim);
@@ -72,7 +72,10 @@ final class Place {
         }
     }
 
-    /** @return the first in the queue, if there is room for it. Nobody passes it, or it might wait forever */
+    /**
+     * Returns the first claim in the queue if it can be granted, otherwise null. Later claims never overtake the first,
+     * which could otherwise starve.
+     */
     @Nullable
     Claim next() {
         if (queue.isEmpty() || kind.gathers()) {
@@ -85,14 +88,12 @@ final class Place {
         return fits ? first : null;
     }
 
-    /** @return whether a barrier opens: all parties have arrived, and those of the round before have left */
+    /** Whether a barrier opens: all parties have arrived, and the parties of the previous round have left. */
     boolean isComplete() {
         return kind.gathers() && granted.isEmpty() && queue.size() >= capacity;
     }
 
-    /**
-     * @return whether any party that entered a double barrier together with the holder of this token is still inside
-     */
+    /** Whether any party that entered a double barrier together with the holder of this token is still inside. */
     boolean hasCompanions(long token) {
         return !granted.isEmpty() && token >= opened;
     }
@@ -102,8 +103,8 @@ final class Place {
     }
 
     /**
-     * @return whether it has neither holders nor waiters. Semaphores stay nevertheless until they are deleted, because
-     *     somebody has set their size
+     * Whether the primitive has neither holders nor waiters. An idle semaphore is still kept until it is deleted,
+     * because a client has set its size.
      */
     boolean isIdle() {
         return granted.isEmpty() && queue.isEmpty();

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Shows the state to people, and to programs that show it to people. */
+/** Builds the map replies that describe locks, claims and sessions. */
 final class Report {
     private static final long SECOND = 1_000_000_000L;
 
@@ -76,7 +76,7 @@ final class Report {
         return locks.sessions.all().stream().map(this::session).toList();
     }
 
-    /** In whole seconds, so that 0 means that it is over. */
+    /** Returns the rest of the lease in seconds, rounded up, so that 0 means expired. */
     private long left(Session session) {
         return Math.max(0, (session.deadline - locks.clock.now() + SECOND - 1) / SECOND);
     }

@@ -4,31 +4,34 @@ import java.util.Comparator;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/** The owner of claims, which loses all of them if its lease is not renewed in time. */
+/** A client session that owns claims, and loses all of them if its lease is not renewed in time. */
 final class Session {
     static final Comparator<Session> BY_DEADLINE =
             Comparator.comparingLong((Session each) -> each.deadline).thenComparing(each -> each.id);
 
-    /** Anyone who knows it can use the session. */
+    /** Any client that knows this id can use the session. */
     final UUID id;
 
     final String label;
-    /** How long it lives without a renewal. */
+    /** How long the session lives without a renewal, in nanoseconds. */
     final long ttl;
 
     /**
-     * Whether it was created for a single command. While that command waits, nobody renews the lease: the command
-     * itself is asked, and runs again only if its client is still there.
+     * Whether the session was created implicitly for a single command. While that command is blocked, its client cannot
+     * renew the lease. Instead the command is probed: it is woken up, and runs again only if its client is still
+     * connected.
      */
     final boolean isOwn;
 
-    /** On the lease clock. {@link Sessions} is sorted by it, so only that changes it. */
+    /**
+     * When the lease expires, on the lease clock. Only {@link Sessions} may change this field, because it sorts by it.
+     */
     long deadline;
 
-    /** Whether the command has been asked, and has not answered yet. */
+    /** Whether the blocked command has been woken up by a probe and has not run yet. */
     boolean isAsked;
 
-    /** In an order that does not depend on what happened, as snapshots don't have it. */
+    /** Sorted independently of the order of arrival, because snapshots do not record that order. */
     final TreeSet<Claim> claims = new TreeSet<>(Claim.ORDER);
 
     final PastRequests past = new PastRequests();

@@ -8,7 +8,7 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Opens and renews sessions. */
+/** Runs the {@code SESSION} commands, which open, renew, close and show sessions. */
 final class SessionCommands {
     private final Locks locks;
     private final Report report;
@@ -18,7 +18,7 @@ final class SessionCommands {
         this.report = report;
     }
 
-    /** What {@code SESSION OPEN} says about the new session. */
+    /** The parsed options of {@code SESSION OPEN}. */
     private record Wanted(@Nullable UUID id, String label, long ttl) {
         static Wanted of(Command command) {
             UUID id = null;
@@ -49,7 +49,7 @@ final class SessionCommands {
         UUID id = wanted.id != null ? wanted.id : random(context.random());
         Session known = locks.live(id);
         if (known != null) {
-            locks.renew(known); // The answer to the first try was lost.
+            locks.renew(known); // This is a retry: the reply to the first attempt was lost.
         } else {
             locks.requireRoomForSession();
             locks.open(id, wanted.label, wanted.ttl, false);

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** All sessions, by id and by the end of their leases. */
+/** All lock sessions, indexed by id and by lease deadline. */
 final class Sessions {
     static final int MOST = 100_000;
 
@@ -37,7 +37,7 @@ final class Sessions {
         return byId.get(id);
     }
 
-    /** @return those whose leases have ended, the first to end first */
+    /** Returns the sessions whose leases have expired, earliest deadline first. */
     List<Session> due(long now, int most) {
         return byDeadline.stream()
                 .takeWhile(session -> session.deadline <= now)
@@ -45,7 +45,7 @@ final class Sessions {
                 .toList();
     }
 
-    /** @return the one whose lease ends first; null if there is none */
+    /** Returns the session whose lease expires first; null if there is no session. */
     @Nullable
     Session first() {
         return byDeadline.isEmpty() ? null : byDeadline.first();
@@ -55,7 +55,7 @@ final class Sessions {
         return byId.size() >= MOST;
     }
 
-    /** @return in order of their ids */
+    /** Returns all sessions, ordered by id. */
     Collection<Session> all() {
         return Collections.unmodifiableCollection(byId.values());
     }

@@ -5,7 +5,10 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
-/** Text in snapshots: {@link DataOutput#writeUTF} takes at most 64 KiB, and spells some characters in its own way. */
+/**
+ * Writes and reads strings in snapshots as plain UTF-8. {@link DataOutput#writeUTF} is limited to 64 KiB and uses a
+ * modified encoding.
+ */
 final class Texts {
     private Texts() {}
 

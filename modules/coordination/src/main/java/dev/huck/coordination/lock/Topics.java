@@ -6,11 +6,14 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.UUID;
 
-/** What waiting commands wait for, by name. Collects what a command has changed, so that they run again after it. */
+/**
+ * Names the topics on which blocked lock commands wait. Collects the topics that a command has changed, so that the
+ * blocked commands are woken up after it.
+ */
 final class Topics implements Wakeups {
     private final Set<String> changed = new LinkedHashSet<>();
 
-    /** One request of a session. */
+    /** Returns the topic of one request of a session. */
     static String request(String path, UUID session, String as, long request) {
         return "lock " + session + " " + request + " " + path + "\n" + as;
     }
@@ -42,13 +45,13 @@ final class Topics implements Wakeups {
         changed.add(left(place.path));
     }
 
-    /** Wakes those who wait. */
+    /** Wakes up the commands that are blocked on the changed topics. */
     void signal(WriteContext context) {
         changed.forEach(topic -> context.signalAll(bytes(topic)));
         changed.clear();
     }
 
-    /** Whether there is nobody to wake. */
+    /** Whether no topic is waiting to be signalled. */
     boolean isEmpty() {
         return changed.isEmpty();
     }

@@ -1,13 +1,15 @@
 package dev.huck.coordination.lock;
 
-/** Is told of changes that commands wait for. These commands then run again, and look at the state. */
+/**
+ * Is notified of the state changes that blocked commands wait for. Those commands then run again and check the state.
+ */
 interface Wakeups {
-    /** A request was granted, or is over. */
+    /** Called when a request has been granted or has finished. */
     void changed(Claim claim, long request);
 
-    /** An election has a leader. */
+    /** Called when an election has a new leader. */
     void elected(Place place);
 
-    /** All parties inside a double barrier have left. */
+    /** Called when all parties have left a double barrier. */
     void left(Place place);
 }

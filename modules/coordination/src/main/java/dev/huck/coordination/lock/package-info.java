@@ -1,6 +1,6 @@
 /**
- * Sessions, and what they claim: locks, elections, semaphores and barriers. {@link dev.huck.coordination.lock.Locks} is
- * the state, a pure function of its calls; the commands are built on it.
+ * Locks, elections, semaphores and barriers, and the sessions that claim them. {@link dev.huck.coordination.lock.Locks}
+ * holds the state, which depends only on the calls made to it; the commands are built on that class.
  */
 @org.jspecify.annotations.NullMarked
 package dev.huck.coordination.lock;

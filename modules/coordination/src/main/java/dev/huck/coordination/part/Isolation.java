@@ -11,16 +11,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends the watches of a node that has lost the majority. Otherwise their clients would take its silence for a tree in
- * which nothing changes, and never move to another node.
+ * Ends the watches on a node that has lost contact with the majority. Otherwise their clients would assume that the
+ * tree is not changing, and would never move to another node.
  *
- * <p>It checks the node once a second however many watches there are, and not at all if there are none. Thread-safe.
+ * <p>The monitor checks the node once a second regardless of the number of watches, and not at all while there are
+ * none. Thread-safe.
  */
 public final class Isolation {
-    /** Several times what an election takes, so that watches outlast a change of the leader. */
+    /** Several times the duration of an election, so that watches survive a leader change. */
     private static final int SECONDS = 5;
 
-    /** What clients are told. */
+    /** The message that clients receive when their watch is ended. */
     public static final String ADVICE = "this node has known no leader for " + SECONDS
             + " seconds: continue on another node, after the last change that you received";
 
@@ -30,15 +31,15 @@ public final class Isolation {
     private boolean isChecking;
     private int secondsWithoutLeader;
 
-    /** For the watches of one node. */
+    /** Creates a monitor for the watches of one node. */
     public Isolation() {}
 
     /**
-     * Adds a watch.
+     * Registers a watch, which is ended if the node stays without a leader.
      *
-     * @param node the same for all watches
+     * @param node the node to monitor, which must be the same for all watches
      * @param end ends the watch; called once at most, and must not block
-     * @return removes the watch
+     * @return an action that unregisters the watch
      */
     public synchronized Runnable add(Node node, Runnable end) {
         watches.add(end);
@@ -54,12 +55,12 @@ public final class Isolation {
         watches.remove(end);
     }
 
-    /** Watches have locks of their own, so they are ended outside this one. */
+    /** Schedules the next check. Watches take their own locks, so they are ended outside this object's lock. */
     private void checkLater(Node node) {
         IN_A_SECOND.execute(() -> check(node).forEach(Runnable::run));
     }
 
-    /** Returns the watches that have to end. */
+    /** Checks whether the node has a leader, and returns the watches that must end. */
     private synchronized List<Runnable> check(Node node) {
         if (watches.isEmpty()) {
             isChecking = false;

@@ -10,22 +10,23 @@ import java.io.IOException;
 import java.util.Map;
 
 /**
- * A part of what the service keeps, such as the tree or the locks, with its commands. Parts know nothing of each other. All of
- * {@link dev.huck.raft.api.Machine}'s rules hold: one thread, the same on every node, no clock but the log's.
+ * One feature of the coordination service, such as the tree or the locks, with its state and commands. Features do not
+ * depend on each other. All rules of {@link dev.huck.raft.api.Machine} apply: one thread, deterministic on every node,
+ * and no clock other than replicated time.
  */
 public interface Part {
 
     /**
-     * Names the part's section in snapshots.
+     * Returns the name of the feature's section in snapshots.
      *
-     * @return a word that never changes
+     * @return a name that must never change
      */
     String name();
 
     /**
-     * Adds the part's commands.
+     * Declares the feature's commands.
      *
-     * @param table of the whole service
+     * @param table the command table of the whole service
      */
     void declare(CommandTable.Builder table);
 
@@ -33,24 +34,25 @@ public interface Part {
      * Completes a command before it is replicated, for example with a random number or the name of the client, or
      * refuses it. Runs once, on the client's node, while the command is routed, and has no access to the state.
      *
-     * @param caller the client
-     * @param command of any part; it may be invalid
-     * @return the command that is executed in its place; the same object if nothing is missing
-     * @throws dev.huck.raft.api.CommandException to refuse it
+     * @param caller the client that sent the command
+     * @param command a command of any feature, possibly invalid
+     * @return the command to execute instead; the same object if nothing needs to be added
+     * @throws dev.huck.raft.api.CommandException to refuse the command
      */
     default Command complete(Caller caller, Command command) {
         return command;
     }
 
     /**
-     * Captures the part's state. It is written later, while commands go on.
+     * Captures the feature's state. The snapshot is written later, while commands continue to run.
      *
-     * @return writes what {@link #restore} reads: exactly as many bytes, as other parts follow
+     * @return a snapshot that writes exactly the bytes that {@link #restore} reads, because the sections of other
+     *     features follow
      */
     Snapshot snapshot();
 
     /**
-     * Reads the part's section into this new instance.
+     * Reads the feature's section of a snapshot into this new instance.
      *
      * @param in the snapshot
      * @throws IOException if the section is invalid
@@ -59,34 +61,35 @@ public interface Part {
 
     /**
      * Called once in a cluster that was restored from a backup. The old cluster may have continued after the backup was
-     * taken, and its clients may still know numbers that it gave out. So never use these again, neither here nor in
-     * another cluster restored from the same backup. Replicated time is above all of them.
+     * taken, and its clients may still hold tokens and change numbers from that time. The feature must never reuse
+     * those numbers, here or in another cluster restored from the same backup. Replicated time is larger than all of
+     * them.
      *
-     * @param context position, time and random numbers
+     * @param context the log position, replicated time and random numbers
      */
     default void afterBackup(WriteContext context) {}
 
     /**
-     * When the part next has something to do by itself. Called after each batch of writes, so return a stored number.
+     * Returns when the feature next needs a {@link #tick}. Called after each batch of writes, so it must be cheap.
      *
-     * @return in replicated time, nanoseconds since the epoch; {@link Long#MAX_VALUE} for never
+     * @return a replicated time, in nanoseconds since the epoch; {@link Long#MAX_VALUE} for never
      */
     default long nextTick() {
         return Long.MAX_VALUE;
     }
 
     /**
-     * Does what is due, or a part of it. Also called when only another part has something to do.
+     * Does some or all of the work that is due, such as expiry. Also called when only another feature has work due.
      *
-     * @param context position, time and random numbers
+     * @param context the log position, replicated time and random numbers
      * @throws IOException as in {@link dev.huck.raft.api.Machine#tick}
      */
     default void tick(WriteContext context) throws IOException {}
 
     /**
-     * Figures for the section {@code coordination} of {@code INFO}.
+     * Returns the feature's fields for the section {@code coordination} of {@code INFO}.
      *
-     * @return name and value, in the order in which they are shown
+     * @return the values by field name, in display order
      */
     default Map<String, String> info() {
         return Map.of();

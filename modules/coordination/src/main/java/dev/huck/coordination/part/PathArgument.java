@@ -7,22 +7,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Reads paths such as {@code /some/node}. Each path has only one spelling, because users' rights are patterns of paths:
- * with another spelling, a user could reach paths that the pattern excludes.
+ * Parses paths such as {@code /some/node}. Each path has only one valid spelling, because ACL rules are patterns of
+ * paths: with another spelling, a user could reach paths that a pattern excludes.
  */
 public final class PathArgument {
-    /** In bytes. Also bounds the depth of what is stored by path. */
+    /** This limit also bounds the depth of the tree. */
     private static final int LONGEST = 1024;
 
     private PathArgument() {}
 
     /**
-     * Reads an argument; errors say how to write it.
+     * Parses a path argument. The error replies describe the expected form.
      *
      * @param command the command
-     * @param argument which one is a path
+     * @param argument the index of the path among the arguments
      * @return the path, as given
-     * @throws CommandException if it is not a valid path
+     * @throws CommandException if the argument is not a valid path
      */
     public static String of(Command command, int argument) {
         if (command.length(argument) > LONGEST) {

@@ -9,7 +9,7 @@ import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
 import java.util.List;
 
-/** Single values. */
+/** The {@code BLOB} commands, which read and write nodes that hold a single value. */
 final class BlobCommands {
     private BlobCommands() {}
 

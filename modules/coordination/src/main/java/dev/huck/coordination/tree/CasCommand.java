@@ -15,8 +15,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Compares the versions of nodes, or the holders of locks, and makes changes if all are as expected. The operations
- * need no separators, because each knows where its arguments end.
+ * The {@code CAS} command: checks node versions and lock tokens, and applies a list of operations if all checks pass.
+ * The operations need no separators, because each operation knows where its arguments end.
  */
 final class CasCommand {
     static final String NAME = "cas";
@@ -31,7 +31,7 @@ final class CasCommand {
         this.holds = holds;
     }
 
-    /** An operation, and the command that begins with it. */
+    /** One operation of a {@code CAS}, with the rest of the command from that operation's name on. */
     private record Step(Operation operation, Command command) {}
 
     void declare(CommandTable.Builder table) {
@@ -51,7 +51,7 @@ final class CasCommand {
 
     private List<Step> steps(Command command) {
         List<Step> steps = new ArrayList<>();
-        // After THEN.
+        // The operations start after THEN.
         int at = 1 + Guard.of(command).stream().mapToInt(Guard::length).sum();
         while (at < command.count()) {
             Command rest = command.carried(at);
@@ -82,7 +82,9 @@ final class CasCommand {
         steps.forEach(step -> step.operation().edit().run(draft, step.command(), reply));
     }
 
-    /** Adds the commands that the client must be allowed to run: all that this one contains. */
+    /**
+     * Passes on the commands that the client needs permission for: each nested operation, and a read for each guard.
+     */
     void addParts(Command command, Consumer<Command> parts) {
         steps(command).forEach(step -> parts.accept(step.command()));
         Guard.of(command).forEach(guard -> parts.accept(guard.question()));

@@ -17,10 +17,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The changes after one that a client has seen: a part of them, or all that come. */
+/**
+ * The commands {@code CHANGES}, which returns a batch of the changes after a given one, and {@code FOLLOW}, which
+ * streams changes.
+ */
 final class ChangesCommand {
     static final String NAME = "changes";
-    /** A reply ends with the change that exceeds this. */
+    /** A reply ends with the change that makes it exceed this size. */
     private static final long MOST_BYTES = 1 << 20;
 
     private final Tree tree;
@@ -89,7 +92,10 @@ final class ChangesCommand {
         reply.value(all);
     }
 
-    /** The last change of the same command that this client gets: it would wait forever for any other. */
+    /**
+     * Returns the last change of the same command that matches the client's filter. The client would wait forever for a
+     * change that does not match.
+     */
     private long lastSelected(Event first, Selection selection) {
         List<Event> rest = tree.window().after(first.id());
         for (long id = first.last(); id > first.id(); id--) {

@@ -13,8 +13,8 @@ import dev.huck.raft.api.spi.ByteHandler;
 import java.nio.ByteBuffer;
 
 /**
- * Sends changes to a client as they happen. It has no queue, only a position among the changes that the tree keeps
- * anyway. So a slow client costs nothing, and is told if it has missed something.
+ * Serves one {@code FOLLOW} command: sends changes to the client as they happen. The handler has no queue, only a
+ * position in the tree's change history. So a slow client costs no memory, and gets an error if it has missed changes.
  */
 final class Follower implements ByteHandler, MessageListener {
     private final Selection selection;
@@ -23,10 +23,10 @@ final class Follower implements ByteHandler, MessageListener {
     private final Frames frames;
     private final Runnable stopListening;
     private Runnable leaveIsolation = () -> {};
-    /** Up to here, the client has been sent everything that it wants. */
+    /** All matching changes up to this number have been sent to the client. */
     private long told;
 
-    /** From the start: news may come before it knows where to begin. */
+    /** Initially true, because a notification may arrive before the start position is known. */
     private boolean isReading = true;
 
     private boolean hasNews;
@@ -46,7 +46,7 @@ final class Follower implements ByteHandler, MessageListener {
         return follower;
     }
 
-    /** Finds out how many changes the whole cluster knows: this node may lag behind. */
+    /** Reads the newest change number with a linearizable read, because this node may lag behind the cluster. */
     private synchronized void begin(Isolation isolation) {
         leaveIsolation = isolation.add(connection.node(), this::cutOff);
         client.send(Consistency.HIGH, Command.of("key", "get", "/")).thenAccept(this::begin);
@@ -76,7 +76,10 @@ final class Follower implements ByteHandler, MessageListener {
         read();
     }
 
-    /** Also after a snapshot: what is missing is found in the state, or the client learns that it is gone. */
+    /**
+     * Also called after a snapshot is installed. The missed changes are read from the history, or the client learns
+     * that they are gone.
+     */
     @Override
     public void missed() {
         received(new byte[0]);
@@ -132,7 +135,7 @@ final class Follower implements ByteHandler, MessageListener {
         closed();
     }
 
-    /** There is nothing to say but good-bye. */
+    /** Ignores input, as the client can only close the connection. */
     @Override
     public void received(ByteBuffer bytes) {}
 

@@ -7,13 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /**
- * Writes results of this tree's own commands for a client whose connection we have taken over.
+ * Encodes replies and change events in RESP, for a connection that {@code FOLLOW} has taken over.
  *
- * @param protocol the version of RESP that it reads
+ * @param protocol the RESP version that the client reads
  */
 record Frames(int protocol) {
 
-    /** A value of a map: commands in this process return those as lists. */
+    /** Returns a field of a map reply, which a local client receives as a flat list of names and values. */
     static Result field(Result map, String name) {
         List<Result> pairs = ((Result.Array) map).elements();
         for (int i = 0; i < pairs.size(); i += 2) {
@@ -24,7 +24,7 @@ record Frames(int protocol) {
         throw new IllegalArgumentException("there is no " + name);
     }
 
-    /** A change that comes by itself: clients of RESP3 tell it from a reply. */
+    /** Encodes a change event as a push message, which RESP3 clients can distinguish from a reply. */
     ByteBuffer pushed(Result event) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         line(out, protocol >= 3 ? '>' : '*', "2");

@@ -10,23 +10,26 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** What must be true before {@link CasCommand} changes anything. */
+/** A condition that must hold before {@link CasCommand} changes anything. */
 sealed interface Guard {
-    /** How many arguments it has. */
+    /** Returns the number of command arguments that the guard occupies. */
     int length();
 
-    /** A command that would tell the client the same, so the client must be allowed to run it. */
+    /**
+     * Returns a read command that reveals the same information as this guard. The client needs permission to run that
+     * command.
+     */
     Command question();
 
     /**
-     * Checks it.
+     * Checks the condition against the current state.
      *
-     * @param holds whether a token is that of a holder of a lock
-     * @throws CommandException if it is not true
+     * @param holds tests whether a token currently holds the lock at a path
+     * @throws CommandException if the condition does not hold
      */
     void check(Draft draft, BiPredicate<String, Long> holds);
 
-    /** Reads those at the beginning of a command, up to {@code THEN}. */
+    /** Parses the guards at the beginning of a {@code CAS} command, up to {@code THEN}. */
     static List<Guard> of(Command command) {
         List<Guard> guards = new ArrayList<>();
         for (int at = 0;
@@ -38,9 +41,9 @@ sealed interface Guard {
     }
 
     /**
-     * The version of a node.
+     * Requires a node to have a given version.
      *
-     * @param version null if there must be no such node
+     * @param version the expected version; null if the node must not exist
      */
     record Version(TreePath path, @Nullable Long version) implements Guard {
         private static final String MISSING = "missing";
@@ -77,7 +80,7 @@ sealed interface Guard {
         }
     }
 
-    /** A token still holds its lock, or whatever else it was granted for. */
+    /** Requires a token to still hold its lock, leadership or permits. */
     record Lock(TreePath path, long token) implements Guard {
         private static Lock of(Command command, int at) {
             TreePath path = TreePath.of(command, at);

@@ -18,9 +18,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Values by path, with all that is known about them, for programs and for HTTP. */
+/**
+ * The {@code KEY} commands, which read and write values with their metadata. The HTTP endpoints use these commands too.
+ */
 final class KeyCommands {
-    /** What follows the name of a command that stores a value. */
+    /** The argument syntax of {@code KEY PUT} and {@code BLOB PUT}, for help texts. */
     static final List<String> PUT =
             List.of("path", "value", "[TYPE type]", "[TTL seconds]", "[IF MISSING|EXISTS|INDEX index|VALUE value]");
 
@@ -37,7 +39,7 @@ final class KeyCommands {
                 .help("Returns a node, or null if there is none.", "path", "[CHILDREN]"));
     }
 
-    /** The others. */
+    /** Returns the {@code KEY} commands that write. */
     static List<Operation> operations() {
         return List.of(
                 new Operation(

@@ -4,21 +4,21 @@ import dev.huck.coordination.tree.state.TreePath;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 
-/** Sizes that commands refuse to exceed. */
+/** The size limits that the tree's commands enforce. */
 final class Limits {
-    /** Of a blob, or of one value in a set or queue, in bytes. */
+    /** The maximum size of a blob, or of one value in a set or queue. */
     static final int LARGEST_VALUE = 1 << 20;
-    /** How many nodes one reply may list. */
+    /** The maximum number of nodes that one reply lists. */
     static final int MOST_LISTED = 10_000;
 
-    /** How many values a set or queue may have: replies can contain all of them. */
+    /** The maximum number of values in a set or queue. A single reply may have to contain all of them. */
     static final int MOST_VALUES = 100_000;
-    /** How many bytes these may have together. */
+    /** The maximum total size of the values in a set or queue. */
     static final long MOST_BYTES = 16 << 20;
 
     private Limits() {}
 
-    /** Checks what a set or queue would hold. */
+    /** Throws {@code TOOLARGE} if a set or queue of the given size would exceed the limits. */
     static void checkValues(TreePath path, int count, long bytes) {
         if (count > MOST_VALUES || bytes > MOST_BYTES) {
             throw new CommandException("TOOLARGE a set or queue may have up to " + MOST_VALUES + " values and "

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code LS} is to list. */
+/** The parsed arguments of {@code LS}, and the tree traversal that answers the command. */
 final class Listing {
     private TreePath path = TreePath.ROOT;
-    /** 0 for all, if they are not too many. */
+    /** The value of {@code COUNT}; 0 lists all nodes, and fails if there are too many. */
     private int most;
 
     private @Nullable TreePath after;
@@ -41,7 +41,7 @@ final class Listing {
         return listing;
     }
 
-    /** Paths and versions, a node before those below it. */
+    /** Returns the listed paths with their versions, each parent before its children. */
     Map<String, Long> of(Node root, ReadContext context) {
         Node top = root.find(path);
         if (top == null || !(top.exists(context) || path.isRoot())) {
@@ -58,10 +58,10 @@ final class Listing {
     }
 
     /**
-     * Adds what is below a node.
+     * Adds the descendants of a node to the result.
      *
-     * @param from names on the way to the last node that is known already
-     * @return whether that is all
+     * @param from the remaining path segments of the {@code AFTER} node, where the previous page ended
+     * @return false if the limit was reached before all descendants were added
      */
     private boolean list(String path, Node node, List<String> from, ReadContext context, Map<String, Long> found) {
         Map<String, Node> children =

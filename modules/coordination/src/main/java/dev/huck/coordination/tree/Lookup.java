@@ -15,25 +15,25 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * Declares commands that read one node, and reply with what they find and with its version.
+ * Declares commands that read one node and reply with a result and the node's version.
  *
- * @param tree where to look
- * @param table takes the commands
- * @param type of the content that they read
+ * @param tree the tree that the commands read
+ * @param table the table to which the commands are added
+ * @param type the type of content that the commands read
  */
 record Lookup<C extends Content>(Tree tree, CommandTable.Builder table, Class<C> type) {
 
-    /** Writes what a command returns besides the version. */
+    /** Writes the part of the reply that precedes the node's version. */
     @FunctionalInterface
     interface Answer<C> {
         void write(C content, Command command, Reply reply);
     }
 
     /**
-     * Declares one.
+     * Declares one read command.
      *
-     * @param name of a subcommand
-     * @param value the name of an argument after the path, for help
+     * @param name the full name of the subcommand, such as {@code blob|get}
+     * @param value the name of an argument after the path, for the help text
      */
     void declare(String name, Answer<C> answer, String summary, String... value) {
         List<String> syntax = new ArrayList<>(List.of("path"));

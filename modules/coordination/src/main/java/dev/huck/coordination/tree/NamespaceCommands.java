@@ -10,8 +10,9 @@ import dev.huck.raft.api.Reply;
 import java.util.List;
 
 /**
- * The commands with which a session of Haret begins. A namespace is a group of replicas with its own tree there, which is a cluster
- * here: so there is one. Other names are refused, because programs that entered different ones would share their data unawares.
+ * The namespace commands with which a Haret client starts its session. A Haret namespace is a group of replicas with
+ * its own tree, which corresponds to a whole cluster here, so there is exactly one namespace. Other names are refused,
+ * because programs that entered different namespaces would share their data without knowing it.
  */
 final class NamespaceCommands {
     private static final String ONLY = "default";
@@ -33,7 +34,7 @@ final class NamespaceCommands {
                         "namespace"));
     }
 
-    /** A read, so that it fails like any other while there is no leader. */
+    /** Declared as a read, so that it fails like any other read while there is no leader. */
     private static void enter(ReadContext context, Command command, Reply reply) {
         if (!command.string(0).equals(ONLY)) {
             throw new CommandException("NOTFOUND a cluster has one namespace, named " + ONLY

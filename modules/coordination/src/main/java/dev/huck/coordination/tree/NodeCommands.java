@@ -16,7 +16,7 @@ import dev.huck.raft.api.Reply;
 import java.util.List;
 import java.util.Locale;
 
-/** Commands for nodes of any kind. */
+/** The commands {@code LS}, {@code CREATE} and {@code DELETE}, which work on tree nodes of any kind. */
 final class NodeCommands {
     static final String LIST = "ls";
 

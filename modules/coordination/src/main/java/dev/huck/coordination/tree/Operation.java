@@ -10,23 +10,26 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * A command that changes one node. {@link CasCommand} runs several together.
+ * A command that changes one tree node. {@link CasCommand} runs several such operations atomically.
  *
- * @param name as in the table of commands, such as {@code set|insert}
- * @param syntax the arguments, for help; one is {@code path}
- * @param arguments checks them
- * @param edit does it
- * @param summary for help
+ * @param name the name in the command table, such as {@code set|insert}
+ * @param syntax the argument names for the help text, one of which is {@code path}
+ * @param arguments validates the arguments
+ * @param edit applies the change and writes the reply
+ * @param summary the description for the help text
  */
 record Operation(String name, List<String> syntax, Arguments arguments, Tree.Edit edit, String summary) {
 
-    /** The arguments of an operation. In the command there may be more, which belong to the next one. */
+    /**
+     * Validates the arguments of an operation. Inside {@code CAS}, further arguments may follow that belong to the next
+     * operation.
+     */
     @FunctionalInterface
     interface Arguments {
         /**
-         * Checks them.
+         * Validates the operation's arguments at the start of the command.
          *
-         * @return how many there are, with the second word of a name
+         * @return the number of the operation's arguments, including the subcommand name
          */
         int check(Command command);
     }
@@ -56,7 +59,7 @@ record Operation(String name, List<String> syntax, Arguments arguments, Tree.Edi
         return name.split("\\|");
     }
 
-    /** Whether a command, or what another one carries, begins with this one's name. */
+    /** Whether a command, or a command nested in {@code CAS}, starts with this operation's name. */
     boolean isNameOf(Command command) {
         String[] words = words();
         return command.name().equals(words[0])

@@ -12,11 +12,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The options after a value or a path, in any order. They end at the first other word. */
+/**
+ * Parses the options {@code TYPE}, {@code TTL} and {@code IF} of a write, in any order. Parsing stops at the first
+ * other word.
+ */
 final class PutOptions {
-    /** A century. */
+    /** One hundred years. */
     private static final long LONGEST_TTL = 3_155_760_000L;
-    /** So that it can be sent as a header as it is. */
+    /** Only printable ASCII, so that the content type can be sent unchanged as an HTTP header. */
     private static final Pattern TYPE = Pattern.compile("[\\x21-\\x7e][\\x20-\\x7e]{0,254}");
 
     private final Command command;
@@ -25,9 +28,9 @@ final class PutOptions {
     private long ttl;
     private @Nullable Condition condition;
 
-    /** What must be true of an item, or of there being none. */
+    /** The condition of the option {@code IF}, on an item or on its absence. */
     private interface Condition {
-        /** What is there instead; null if it is met. */
+        /** Returns why the condition is not met; null if it is met. */
         @Nullable
         String failure(@Nullable Item item);
     }
@@ -110,7 +113,7 @@ final class PutOptions {
                 "ERR IF takes " + (mayBeMissing ? "MISSING, " : "") + "EXISTS, INDEX number or VALUE value");
     }
 
-    /** Where the command goes on. */
+    /** Returns the index of the first argument after the options. */
     int end() {
         return end;
     }
@@ -119,7 +122,7 @@ final class PutOptions {
         return type;
     }
 
-    /** As in {@link Item#deadline}. */
+    /** Returns the expiry time of the item, in the form of {@link Item#deadline}. */
     long deadline(long now) {
         return ttl == 0 ? Item.STAYS : now + ttl * Item.SECOND;
     }
@@ -128,7 +131,7 @@ final class PutOptions {
         return condition != null;
     }
 
-    /** Fails unless the condition is met. */
+    /** Throws {@code CONFLICT} unless the condition is met. */
     void check(TreePath path, @Nullable Item item) {
         String failure = condition == null ? null : condition.failure(item);
         if (failure != null) {

@@ -10,7 +10,7 @@ import dev.huck.raft.api.Reply;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Queues: first in, first out. */
+/** The {@code QUEUE} commands, for nodes that hold a first-in, first-out queue. */
 final class QueueCommands {
     private QueueCommands() {}
 

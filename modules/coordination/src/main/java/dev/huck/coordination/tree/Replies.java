@@ -10,11 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes and changes as maps, for replies. What does not apply to one is left out. */
+/** Converts tree nodes and change events into maps for replies. Fields that do not apply are omitted. */
 final class Replies {
     private Replies() {}
 
-    /** A node that exists. */
+    /** Converts an existing node into a map. */
     static Map<String, @Nullable Object> of(Node node, String path, ReadContext context) {
         Map<String, @Nullable Object> all = new LinkedHashMap<>();
         Item item = node.item(context);

@@ -8,14 +8,14 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Which changes a client wants: from when, of what, and how many. */
+/** The changes that {@code CHANGES} or {@code FOLLOW} asks for: the start position, the path and the maximum count. */
 final class Selection {
-    /** From the next one on. */
+    /** The start position that means: begin with the next change. */
     static final long NOW = -1;
 
     private static final int MOST = 10_000;
 
-    /** Null for all there are. */
+    /** The path whose changes are selected; null for the whole tree. */
     private @Nullable TreePath path;
 
     private boolean isSubtree;
@@ -25,7 +25,7 @@ final class Selection {
 
     private Selection() {}
 
-    /** Reads {@code CHANGES after [COUNT changes] [PATH path [SUBTREE]]}. */
+    /** Parses {@code CHANGES after [COUNT changes] [PATH path [SUBTREE]]}. */
     static Selection ofChanges(Command command) {
         Selection selection = new Selection();
         selection.after = number(command, 0);
@@ -36,7 +36,7 @@ final class Selection {
         return selection;
     }
 
-    /** Reads {@code FOLLOW path [SUBTREE] [AFTER change] [ONCE]}. */
+    /** Parses {@code FOLLOW path [SUBTREE] [AFTER change] [ONCE]}. */
     static Selection ofFollow(Command command) {
         Selection selection = new Selection();
         selection.path = TreePath.of(command, 0);
@@ -68,7 +68,7 @@ final class Selection {
         return path == null || path.text().equals(event.path()) || (isSubtree && path.isAbove(event.path()));
     }
 
-    /** The change after which they begin, or {@link #NOW}. */
+    /** Returns the number of the change after which the selected changes begin, or {@link #NOW}. */
     long after() {
         return after;
     }
@@ -85,7 +85,7 @@ final class Selection {
         return path == null;
     }
 
-    /** The {@code CHANGES} that goes on after a change. */
+    /** Builds the {@code CHANGES} command that applies this filter to the changes after the given one. */
     Command changesAfter(long change) {
         return path == null
                 ? Command.of("changes", change)

@@ -20,7 +20,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import org.pcollections.TreePSet;
 
-/** Sets of values, and what they have in common. */
+/** The {@code SET} commands, for nodes that hold a set of values, including union, intersection and difference. */
 final class SetCommands {
     private final Tree tree;
 
@@ -131,7 +131,10 @@ final class SetCommands {
                 .values();
     }
 
-    /** As a word: a number besides the version would be hard to tell from it. */
+    /**
+     * Writes {@code true} or {@code false} as a word, because a number would be easy to confuse with the version beside
+     * it.
+     */
     private static void writeTruth(boolean truth, Reply reply) {
         reply.simple(Boolean.toString(truth));
     }

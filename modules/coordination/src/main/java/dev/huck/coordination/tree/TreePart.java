@@ -20,7 +20,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** The tree and its commands. */
+/** The feature that provides the tree of values and its commands. */
 public final class TreePart implements Part {
     private static final Command READ_ROOT = Command.of("key", "get", "/");
 
@@ -36,9 +36,9 @@ public final class TreePart implements Part {
     private final CasCommand cas;
 
     /**
-     * An empty tree.
+     * Creates the feature with an empty tree.
      *
-     * @param holds whether a token holds the lock at a path; for changes that only its holder may make
+     * @param holds tests whether a token holds the lock at a path, for the lock guards of {@code CAS}
      */
     public TreePart(BiPredicate<String, Long> holds) {
         cas = new CasCommand(tree, operations, holds);
@@ -64,8 +64,9 @@ public final class TreePart implements Part {
     }
 
     /**
-     * Refuses a command if the client may not run one of those that it contains. The engine checks only the paths that
-     * are a command's keys; to see everything, a client needs the right to read the root.
+     * Refuses a command if the client lacks permission for a command nested in it, because the engine checks only the
+     * paths that are a command's declared keys. Listing or watching the whole tree requires permission to read the
+     * root.
      */
     @Override
     public Command complete(Caller caller, Command command) {
@@ -92,7 +93,7 @@ public final class TreePart implements Part {
         return command;
     }
 
-    /** A reference to the tree, which nothing changes, and a copy of the list of changes. */
+    /** Captures a reference to the immutable tree, and a copy of the change history. */
     @Override
     public Snapshot snapshot() {
         State state = tree.state();

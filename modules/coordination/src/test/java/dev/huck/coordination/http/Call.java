@@ -7,7 +7,7 @@ import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** One request, sent byte for byte as the test writes it, and the lines of its response. */
+/** Sends one HTTP request exactly as the test writes it, and reads the response line by line. */
 final class Call implements AutoCloseable {
     private final Socket socket;
     private final BufferedReader lines;
@@ -32,7 +32,7 @@ final class Call implements AutoCloseable {
         return Integer.parseInt(next("HTTP/1.1 ").substring(0, 3));
     }
 
-    /** The rest of the next line that begins like this; null if the response ends before. */
+    /** Returns the rest of the next line that has the given prefix; null if the response ends first. */
     String next(String prefix) throws IOException {
         for (String line = lines.readLine(); line != null; line = lines.readLine()) {
             if (line.startsWith(prefix)) {

@@ -19,7 +19,9 @@ class ChangesOfOneCommandTest {
     @RegisterExtension
     static final TestCluster NODE = TestCluster.of(1, Coordinator::new);
 
-    /** @param others changes that the watchers don't get; 1,100 are more than streams read at once */
+    /**
+     * @param others the number of changes outside the watched subtree; 1,100 is more than a stream reads at once
+     */
     @ParameterizedTest
     @ValueSource(ints = {1, 1_100})
     void theLastChangeIsOneThatTheWatcherGets(int others) throws IOException {
@@ -27,7 +29,7 @@ class ChangesOfOneCommandTest {
         try (Call tree = new Call(NODE.node(0), "GET /api/keys/a?stream=true&children=true&after=" + before, "");
                 Call key = new Call(NODE.node(0), "GET /api/keys/a/1?stream=true&after=" + before, "");
                 Wire follow = new Wire(Call.port(NODE.node(0)))) {
-            // Once they have received a change, the streams keep up and share what is read.
+            // After their first change, the streams are up to date and share one read of the history.
             NODE.send("KEY", "PUT", "/a/1", "first");
             tree.next("data: ");
             key.next("data: ");

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Runs {@code curl}. One that is open goes on in the background, as in a shell of its own. */
+/** Runs {@code curl}. An instance keeps running in the background until it is closed. */
 final class Curl implements AutoCloseable {
     private static final long PATIENCE = 120_000;
 
@@ -26,13 +26,13 @@ final class Curl implements AutoCloseable {
     }
 
     private static List<String> command(String... arguments) {
-        // It would keep what it gets for a while, as this is no terminal.
+        // Without --no-buffer, curl would buffer its output, which is not a terminal.
         List<String> command = new ArrayList<>(List.of("curl", "--noproxy", "*", "--no-buffer"));
         command.addAll(Arrays.asList(arguments));
         return command;
     }
 
-    /** Returns what it prints. */
+    /** Runs curl to completion and returns its output. */
     static String run(String... arguments) throws Exception {
         Process process =
                 new ProcessBuilder(command(arguments)).redirectErrorStream(true).start();
@@ -42,7 +42,7 @@ final class Curl implements AutoCloseable {
         return printed;
     }
 
-    /** Runs it again and again until it prints that. */
+    /** Runs curl repeatedly until its output matches the pattern. */
     static String until(String pattern, String... arguments) throws Exception {
         Pattern wanted = Pattern.compile(pattern);
         long end = System.currentTimeMillis() + PATIENCE;
@@ -54,7 +54,7 @@ final class Curl implements AutoCloseable {
         return printed;
     }
 
-    /** Waits until it has printed something that often, and returns everything. */
+    /** Waits until curl has printed the text the given number of times, and returns the whole output. */
     String await(String text, int times) throws Exception {
         long end = System.currentTimeMillis() + PATIENCE;
         while (true) {
@@ -73,12 +73,12 @@ final class Curl implements AutoCloseable {
         return Files.readString(output);
     }
 
-    /** Stops it without its knowing, so that it reads nothing, or lets it go on. */
+    /** Suspends the process with SIGSTOP so that it reads nothing, or resumes it. */
     void pause(boolean isPaused) throws Exception {
         Signals.send(process, isPaused ? "STOP" : "CONT");
     }
 
-    /** As with {@code ^C}. */
+    /** Terminates the process, as Ctrl-C would. */
     void interrupt() {
         process.destroy();
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every command that the READMEs of Tansu and raft-kv give, at a node that does not lead. */
+/** Runs every curl command from the READMEs of Tansu and raft-kv against a follower. */
 @Tag("long")
 class CurlIT {
     @TempDir
@@ -139,14 +139,14 @@ class CurlIT {
         return "\"created\":" + created + ",\"parent\":\"/hello\",\"updated\":" + updated + more;
     }
 
-    /** As if nothing had been changed before the first one. */
+    /** Renumbers the events as if the tree had no changes before the first of them. */
     private static String numberedFromOne(List<String> events, int first) {
         return Pattern.compile("(id: |\"created\":|\"updated\":|\\[|,)(\\d+)(?=[ ,}\\]])")
                 .matcher(String.join("\n", events))
                 .replaceAll(found -> found.group(1) + (Integer.parseInt(found.group(2)) - first));
     }
 
-    /** The same address at another node: nothing is missing, nothing comes twice. */
+    /** A client that resumes a stream on another node misses no change and receives none twice. */
     @Test
     void aStreamGoesOnAtAnotherNode() throws Exception {
         String path = "/api/keys/walk";
@@ -165,12 +165,12 @@ class CurlIT {
             assertEquals(2, events.size(), events.toString());
         }
         String later = path + "?stream=true&after=" + (Integer.parseInt(last) + 1_000_000);
-        assertEquals("410", status(nodes.url(1, later)), "a number of another history");
+        assertEquals("410", status(nodes.url(1, later)), "a change number that this cluster never reached");
         String gone = ask("-H", "Last-Event-ID: 999999999", nodes.url(1, path + "?stream=true"));
         assertTrue(gone.startsWith("200 retry: 10000\n\nevent: gone\ndata: {"), gone);
     }
 
-    /** Far more than a connection keeps for its client. */
+    /** The test writes far more data than a connection buffers for its client. */
     @Test
     void aClientThatDoesNotReadForAWhileHoldsUpNobodyAndMissesNothing() throws Exception {
         Path value = Files.writeString(folder.resolve("value"), "x".repeat(100_000));
@@ -183,7 +183,7 @@ class CurlIT {
             String type = "Content-Type: text/plain";
             Curl.run("-s", "-o", "/dev/null", "-H", type, "--data-binary", "@" + value, big + "/[1-150]");
             other.await("event: create", 150);
-            assertTrue(silent.printed().split("event: create", -1).length < 100, "it was paused");
+            assertTrue(silent.printed().split("event: create", -1).length < 100, "the paused client should have fallen behind");
             silent.pause(false);
             List<String> keys = Pattern.compile("\"key\":\"/big/(\\d+)\"")
                     .matcher(silent.await("\"key\":\"/big/150\"", 1))
@@ -225,7 +225,7 @@ class CurlIT {
             Curl.until("\"role\":\"leader\"", "-m", "1", "-s", nodes.url(true, "/api/info"));
             for (int i = 0; i <= 100; i++) {
                 String set = "value=" + i;
-                // While nobody leads, nothing is done; a person would repeat it.
+                // A write fails while there is no leader, so retry it as a user would.
                 String answer =
                         Curl.until("\"value\":\"" + i + "\"", "-s", nodes.url(other, "/api/keys/pqr"), "-d", set);
                 assertTrue(answer.startsWith("{\"value\":\"" + i + "\""), answer);

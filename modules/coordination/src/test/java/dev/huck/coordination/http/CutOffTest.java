@@ -46,7 +46,7 @@ class CutOffTest {
         }
     }
 
-    /** A {@code FOLLOW} that has begun; the node refuses one during an election. */
+    /** Starts a {@code FOLLOW}, and retries because the node refuses the command during an election. */
     private Wire following(Node node) throws IOException {
         while (true) {
             cluster.send("KEY", "PUT", "/b", "x");

@@ -21,13 +21,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Time passes, and renewals are answered, when the test says so. */
+/** Tests the lock's event stream with a manual clock and with renewal replies that the test controls. */
 class LockStreamTest {
     private static final Result RENEWED = new Result.Int(LocksResource.TTL);
     private static final Result NO_LEADER = new Result.Error("CLUSTERDOWN no leader");
 
     private final Queue<CompletableFuture<Result>> renewals = new ArrayDeque<>();
-    /** Each with the second in which it was sent. */
+    /** The events sent to the client, each with the second in which it was sent. */
     private final List<String> events = new ArrayList<>();
 
     private long second;
@@ -63,7 +63,9 @@ class LockStreamTest {
         assertEquals(List.of("granted 0", "ping 5", "ping 10"), events);
     }
 
-    /** The lease may end at 20; after a ping at 11, the client would trust it until 21. */
+    /**
+     * The lease may expire at second 20, but after a ping at second 11 the client would trust the lock until second 21.
+     */
     @Test
     void aRenewalThatIsAnsweredLateIsRepeatedBeforeThePing() {
         grant();
@@ -82,7 +84,7 @@ class LockStreamTest {
 
     @Test
     void aGrantOfASessionThatHasEndedIsNotPassedOn() {
-        second = 20; // The node was paused.
+        second = 20; // Simulates a pause of the node.
         grant();
         answerAt(20, new Result.Error("ENDED the session has ended"));
         assertEquals(List.of("lost 20"), events);

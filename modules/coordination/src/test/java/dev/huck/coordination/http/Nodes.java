@@ -5,18 +5,19 @@ import dev.huck.harness.NodeProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A cluster of three, each a process of its own, as users run it. */
+/** A cluster of three coordinator processes, started as users start them. */
 final class Nodes implements AutoCloseable {
     private final ClusterProcesses cluster;
 
     Nodes(Path folder) throws Exception {
-        // A write at a follower may end in "unknown" if the leader changes, so a busy machine must not change it.
+        // A write at a follower may end in "unknown" if the leader changes, so long timeouts keep a busy computer from
+        // causing an election.
         cluster = new ClusterProcesses(folder, "--election-timeout-min", "2s", "--election-timeout-max", "4s")
                 .launcher("coordinator")
                 .grow(3);
     }
 
-    /** The address of a resource at a node that is, or is not, the leader at the moment. */
+    /** Returns the URL of a resource on the current leader, or on a follower. */
     String url(boolean isLeader, String path) throws Exception {
         for (int i = 0; ; i = (i + 1) % 3) {
             if (role(i).equals(isLeader ? "leader" : "follower")) {
@@ -34,7 +35,7 @@ final class Nodes implements AutoCloseable {
         return cluster.nodes().get(node).address();
     }
 
-    /** Its role as the node itself says it; empty if it does not answer. */
+    /** Returns the role that a node reports for itself; empty if the node does not answer. */
     String role(int node) throws Exception {
         return Curl.run("-m", "1", "-s", url(node, "/api/info")).replaceAll("(?s).*\"role\":\"(\\w+)\".*", "$1");
     }

@@ -10,12 +10,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a write says is either obeyed or refused. */
+/** Every parameter of an HTTP write is either applied or refused, and never ignored. */
 class WritesTest {
     @RegisterExtension
     static final TestCluster NODE = TestCluster.of(1, Coordinator::new);
 
-    /** As with curl, the body is a form unless the header says otherwise. */
+    /** Sends a request and returns its status. As with curl, the body is a form unless the header says otherwise. */
     private static int status(String request, String body, String header) throws IOException {
         String form = "Content-Type: application/x-www-form-urlencoded";
         try (Call call = new Call(NODE.node(0), request, body, header.isEmpty() ? "Accept: */*" : header, form)) {

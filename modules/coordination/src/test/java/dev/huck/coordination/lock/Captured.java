@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Takes one reply, as text: parts of a longer one are separated by spaces. */
+/** Records one reply as text, with the elements of an aggregate reply separated by spaces. */
 final class Captured implements Reply {
     private final List<String> parts = new ArrayList<>();
 
-    /** @return null for no reply yet */
+    /** Returns the reply; null if none has been written yet. */
     @Nullable
     String text() {
         return parts.isEmpty() ? null : String.join(" ", parts);

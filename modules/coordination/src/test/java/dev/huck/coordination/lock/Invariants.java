@@ -5,12 +5,15 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** What must hold after each command. Finds it all anew in the state, without the sums that the state keeps. */
+/**
+ * Checks the invariants of the lock state after each command. Recomputes all totals instead of trusting the counters in
+ * the state.
+ */
 final class Invariants {
     private long lastToken;
-    /** By path: the largest token that was seen there. */
+    /** The largest token seen so far for each path. */
     private final Map<String, Long> newest = new HashMap<>();
-    /** When each claim was first seen. */
+    /** The order in which the claims were first seen. */
     private Map<String, Long> arrivals = new HashMap<>();
 
     private long clock;
@@ -52,24 +55,24 @@ final class Invariants {
         switch (place.kind) {
             case LOCK, ELECTION -> {
                 require(!alone || place.granted.size() == 1, "%s has several holders", place.path);
-                require(first == null || !place.granted.isEmpty(), "%s is free, and somebody waits", place.path);
-                require(first == null || alone || !first.isShared, "%s could be shared with the first", place.path);
+                require(first == null || !place.granted.isEmpty(), "%s is free although a claim is waiting", place.path);
+                require(first == null || alone || !first.isShared, "%s could be shared with the first waiter", place.path);
             }
             case SEMAPHORE ->
                 require(
                         first == null || permits + first.permits > place.capacity,
-                        "%s has permits for the first",
+                        "%s has enough permits for the first waiter",
                         place.path);
             case BARRIER ->
                 require(place.granted.isEmpty() && place.queue.size() < place.capacity, "%s did not open", place.path);
             case DOUBLE_BARRIER -> {
-                require(place.granted.size() <= place.capacity, "%s let too many in", place.path);
+                require(place.granted.size() <= place.capacity, "%s admitted too many parties", place.path);
                 require(!place.granted.isEmpty() || place.queue.size() < place.capacity, "%s did not open", place.path);
             }
         }
     }
 
-    /** A resource that refuses older tokens must never refuse the lock's holder. */
+    /** A resource that refuses older tokens must never refuse the current holder of the lock. */
     private void newest(Place place) {
         for (Claim holder : place.granted.values()) {
             if (holder.isShared || (place.kind != Kind.LOCK && place.kind != Kind.ELECTION)) {
@@ -81,7 +84,7 @@ final class Invariants {
         }
     }
 
-    /** Every holder came before all that still wait. */
+    /** Checks that every holder arrived before all claims that are still waiting. */
     private void order(Place place, Map<String, Long> still) {
         long last = 0;
         for (Claim claim : place.granted.values()) {
@@ -89,7 +92,7 @@ final class Invariants {
         }
         for (Claim claim : place.queue) {
             long arrival = arrival(claim, still);
-            require(arrival > last, "somebody passed another in the queue of %s", place.path);
+            require(arrival > last, "a claim overtook another in the queue of %s", place.path);
             last = arrival;
         }
     }
@@ -106,10 +109,10 @@ final class Invariants {
                 locks.sessions.find(claim.session.id) == claim.session && claim.session.claims.contains(claim),
                 "%s has a claim without a session",
                 claim.place.path);
-        require(!claim.requests.isEmpty(), "%s has a claim that nobody asked for", claim.place.path);
+        require(!claim.requests.isEmpty(), "%s has a claim without a request", claim.place.path);
     }
 
-    @SuppressWarnings("AnnotateFormatMethod") // needs a library
+    @SuppressWarnings("AnnotateFormatMethod") // the annotation would need another dependency
     private static void require(boolean holds, String otherwise, Object... values) {
         if (!holds) {
             throw new AssertionError(String.format(otherwise, values));

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The one of the {@linkplain ScenariosTest scenarios} in which the engine's clock decides. */
+/** Runs, on a real cluster, the one {@linkplain ScenariosTest scenario} that depends on the engine's clock. */
 @Tag("ci")
 class LockClusterTest {
     private final AtomicInteger nodes = new AtomicInteger();

@@ -32,12 +32,12 @@ class LockCommandsTest {
         log.pass(50);
         assertEquals("60", log.ask("LOCK RENEW /jobs/nightly 1"));
         log.pass(55);
-        assertTrue(waits.isOpen(), "it is asked every few seconds whether it is still there");
+        assertTrue(waits.isOpen(), "the periodic probes keep the blocked command's session alive");
         assertEquals("1", log.ask("LOCK RELEASE /jobs/nightly 1"));
         assertEquals("2", waits.answer);
         assertEquals("0", log.ask("LOCK RELEASE /jobs/nightly 1"));
         log.pass(31);
-        assertEquals("null", log.ask("LOCK GET /jobs/nightly"), "nobody has renewed it");
+        assertEquals("null", log.ask("LOCK GET /jobs/nightly"), "the lock expires without a renewal");
     }
 
     @Test
@@ -146,7 +146,7 @@ class LockCommandsTest {
         Call large = log.send("SEMAPHORE ACQUIRE /s PERMITS 5");
         Call small = log.send("SEMAPHORE ACQUIRE /s PERMITS 1");
         log.ask("SEMAPHORE SET /s 4");
-        assertEquals("null", large.answer, "it would wait for ever");
+        assertEquals("null", large.answer, "a request for more permits than exist is dropped");
         assertTrue(small.isOpen());
         log.ask("SEMAPHORE RELEASE /s 1");
         assertEquals("4", small.answer);
@@ -168,8 +168,8 @@ class LockCommandsTest {
         assertEquals("3", log.ask("BARRIER AWAIT /b 3"));
         assertEquals("1", first.answer);
         assertEquals("2", second.answer);
-        assertEquals("1", log.ask("BARRIER AWAIT /b 3 SESSION " + one + " REQUEST 1"), "the answer was lost");
-        assertTrue(log.send("BARRIER AWAIT /b 3 SESSION " + one + " REQUEST 2").isOpen(), "the next one");
+        assertEquals("1", log.ask("BARRIER AWAIT /b 3 SESSION " + one + " REQUEST 1"), "a retry after a lost reply");
+        assertTrue(log.send("BARRIER AWAIT /b 3 SESSION " + one + " REQUEST 2").isOpen(), "a new request waits for the next round");
     }
 
     @Test
@@ -182,7 +182,7 @@ class LockCommandsTest {
         assertTrue(fourth.isOpen(), "the others are still inside");
         Call leaves = log.send("BARRIER LEAVE /b 1");
         assertTrue(leaves.isOpen());
-        assertTrue(log.send("BARRIER LEAVE /b 1").isOpen(), "the answer was lost");
+        assertTrue(log.send("BARRIER LEAVE /b 1").isOpen(), "a retry after a lost reply");
         assertEquals("null", log.ask("BARRIER LEAVE /b 1 WAIT 0"));
         log.ask("SESSION CLOSE " + one);
         assertEquals("1", leaves.answer, "a party that dies has left");
@@ -240,6 +240,6 @@ class LockCommandsTest {
     void aPathStandsForOneKindOfThing() {
         log.ask("LOCK ACQUIRE /a");
         assertEquals("WRONGTYPE /a is in use as lock, not as election", log.ask("ELECTION CAMPAIGN /a x"));
-        assertEquals(3, log.part.locks.sessions.all().size(), "nothing is left of what was refused");
+        assertEquals(3, log.part.locks.sessions.all().size(), "the refused command leaves no session behind");
     }
 }

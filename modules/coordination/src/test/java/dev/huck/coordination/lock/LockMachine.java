@@ -9,7 +9,7 @@ import dev.huck.raft.api.WriteContext;
 import java.io.DataInput;
 import java.io.IOException;
 
-/** Only the locks, which it checks before each command. */
+/** A state machine with only the lock feature, which checks the lock invariants before each command. */
 final class LockMachine implements Machine {
     private final LockPart part = new LockPart();
     private final Invariants invariants = new Invariants();
@@ -25,7 +25,7 @@ final class LockMachine implements Machine {
         try {
             invariants.check(part.locks);
         } catch (AssertionError e) {
-            throw new IllegalStateException(e); // An error would only stop the node.
+            throw new IllegalStateException(e); // An AssertionError would only stop the node, and not fail the test.
         }
     }
 

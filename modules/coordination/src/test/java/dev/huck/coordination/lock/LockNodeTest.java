@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Locks in a real node, for clients that come and go. */
+/** Tests locks on a real node, with clients that connect and disconnect. */
 @Timeout(60)
 class LockNodeTest {
     @TempDir

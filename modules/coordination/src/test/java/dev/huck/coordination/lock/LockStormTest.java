@@ -10,16 +10,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Locks on simulated clusters in which much goes wrong. After each command the state is checked ({@link Invariants}), and the holder of a
- * lock writes to what it protects ({@link Resource}). {@code -Dhuck.storm.seeds=1000} runs more of it.
+ * Tests locks on simulated clusters with injected faults. {@link Invariants} checks the state after each command, and
+ * each lock holder writes to the protected {@link Resource}. {@code -Dhuck.storm.seeds=1000} runs more seeds.
  */
 @Tag("long")
-@Timeout(value = 1, unit = TimeUnit.HOURS) // For a thousand seeds.
+@Timeout(value = 1, unit = TimeUnit.HOURS) // Long enough for a thousand seeds.
 class LockStormTest {
     private static final int SEEDS = Integer.getInteger("huck.storm.seeds", 15);
     private static final long FROM = Long.getLong("huck.storm.from", 1);
 
-    /** All nodes are healed in the end, as a client that waits at one that is cut off for good hears nothing. */
+    /**
+     * Every partition heals in the end, because a client that is blocked on a permanently isolated node never gets a
+     * reply.
+     */
     private static Storm storm() {
         return Storm.of(LockMachine::new)
                 .from(FROM)
@@ -40,7 +43,7 @@ class LockStormTest {
         storm().programs(random -> owners(random, false)).run();
     }
 
-    /** One of them dies at last, and what it has must come to the others. */
+    /** Creates five lock owners. The first one dies at the end, and its locks must pass to the others. */
     private static List<Owner> owners(RandomGenerator random, boolean clocksAreGood) {
         Resource resource = new Resource();
         return IntStream.range(0, 5)

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Owners of locks at three processes, of which one after the other is killed or paused. {@code -Dhuck.cycles=50} does that more often.
+ * Runs lock owners against three node processes, which are killed or paused in turn. {@code -Dhuck.cycles=50} runs more
+ * fault cycles.
  */
 @Tag("long")
 class LocksIT {
@@ -57,7 +58,7 @@ class LocksIT {
                 Await.until("locks change hands again", () -> {
                     for (Future<?> each : connections) {
                         if (each.isDone()) {
-                            each.get(); // Has failed.
+                            each.get(); // A connection that finishes this early has failed; rethrow its exception.
                         }
                     }
                     return grants() >= before + 5;
@@ -99,7 +100,7 @@ class LocksIT {
             }
             case 2 -> {
                 leader.kill();
-                other.kill(); // Nobody can lead meanwhile.
+                other.kill(); // Without a majority, the cluster has no leader meanwhile.
                 other.start();
                 leader.start();
             }
@@ -111,7 +112,7 @@ class LocksIT {
         }
     }
 
-    /** One of an owner's connections, which leads to another node each time that it breaks off. */
+    /** Runs one connection of an owner, and reconnects to a random node whenever the connection breaks. */
     private @Nullable Void run(ClusterProcesses cluster, Owner owner, int connection) throws Exception {
         while (!isFinished(owner)) {
             try (Wire wire = new Wire(cluster.nodes().get(random.nextInt(3)).port())) {
@@ -125,7 +126,7 @@ class LocksIT {
                     Thread.sleep(5 + random.nextInt(20));
                 }
             } catch (IOException e) {
-                Thread.sleep(50); // Its node is dead: the next one. The owner asks again by itself.
+                Thread.sleep(50); // The node is dead, so try another. The owner repeats its request itself.
             }
         }
         return null;

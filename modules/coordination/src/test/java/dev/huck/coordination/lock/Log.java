@@ -24,8 +24,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks behind a log without a cluster: commands wait, run again and are dropped as the engine does it, and time passes when the test
- * says so. What the engine itself does to them is the simulator's to find out.
+ * Runs the lock feature without a cluster. Commands block, resume and are dropped as in the engine, and the test
+ * controls the time. The storm tests cover the behaviour of the real engine.
  */
 final class Log {
     static final long SECOND = 1_000_000_000L;
@@ -33,7 +33,7 @@ final class Log {
     /** One command of a client. */
     static final class Call {
         final Command command;
-        /** Null while it waits. */
+        /** The reply; null while the command is blocked. */
         @Nullable
         String answer;
 
@@ -50,7 +50,7 @@ final class Log {
     }
 
     private final Random random;
-    /** Looks at the state after each command. */
+    /** Checks the state after each command. */
     private final Runnable check;
 
     LockPart part;
@@ -77,7 +77,7 @@ final class Log {
         return table.build();
     }
 
-    /** Sends a command as a person types it. */
+    /** Sends a command line, whose words are separated by spaces. */
     Call send(String line) {
         Call call = call(line);
         run(call, false, true);
@@ -91,7 +91,7 @@ final class Log {
         return new Call(part.complete(Caller.NONE, Command.of(words[0], arguments)));
     }
 
-    /** Sends a command where none can wait, such as in a client session. */
+    /** Sends a command in a context that does not allow blocking, such as a client session. */
     @Nullable
     String askWhereNothingWaits(String line) {
         Call call = call(line);
@@ -99,7 +99,7 @@ final class Log {
         return call.answer;
     }
 
-    /** Sends a command that does not wait. */
+    /** Sends a command that must not block, and returns its reply. */
     String ask(String line) {
         String answer = send(line).answer;
         if (answer == null) {
@@ -120,12 +120,12 @@ final class Log {
             throw new UncheckedIOException(e);
         }
         if (context.topics.isEmpty() == (call.answer == null)) {
-            throw new AssertionError("a command either waits or is answered: " + call.command);
+            throw new AssertionError("a command must either block or reply: " + call.command);
         }
         if (call.answer != null) {
             waiting.remove(call);
         } else if (!context.signals.isEmpty()) {
-            throw new AssertionError("a command that waits can't wake others: " + context.signals);
+            throw new AssertionError("a command that blocks must not wake up other commands: " + context.signals);
         } else if (!again) {
             call.topics = context.topics;
             call.until = context.until;
@@ -144,7 +144,7 @@ final class Log {
         }
     }
 
-    /** Time passes, with the ticks that the leader writes. */
+    /** Advances the time, and runs the ticks that the leader would write to the log. */
     void pass(double seconds) {
         passed += seconds;
         long end = nanos + (long) (seconds * SECOND);
@@ -170,35 +170,35 @@ final class Log {
         check.run();
     }
 
-    /** The leader's clock is set forward: the next entry is later by this. */
+    /** Sets the leader's clock forward by the given number of seconds. */
     void jump(double seconds) {
         nanos += (long) (seconds * SECOND);
     }
 
-    /** Nobody leads: time passes without ticks. */
+    /** Advances the time without ticks, as when the cluster has no leader. */
     void stop(double seconds) {
         jump(seconds);
         passed += seconds;
     }
 
-    /** What a clock shows that nobody sets. */
+    /** Returns the real elapsed seconds, which exclude clock jumps. */
     double passed() {
         return passed;
     }
 
-    /** Another node leads: commands that wait are refused, and their clients have to ask again. */
+    /** Simulates a leader change: blocked commands fail, and their clients must retry. */
     void changeLeader() {
         waiting.forEach(call -> call.answer = "CLUSTERDOWN");
         waiting.clear();
     }
 
-    /** The client of a command has left. */
+    /** Simulates that the client of a blocked command disconnects. */
     void leave(Call call) {
         waiting.remove(call);
         call.answer = "left";
     }
 
-    /** Goes on with what a snapshot has, and checks that it has all. */
+    /** Replaces the state by a copy restored from its snapshot, and checks that the copy has the same snapshot. */
     void restore() {
         byte[] before = snapshot(part);
         LockPart fresh = new LockPart(this::id);

@@ -7,25 +7,25 @@ import org.pcollections.TreePSet;
 import org.pcollections.TreePVector;
 
 /**
- * What a node holds. Its kind is decided when it is created. Immutable: a change makes a new one, which shares most of
- * the old.
+ * The content of a tree node: a blob, a set or a queue. The kind is fixed when the node is created. Immutable: a change
+ * creates a new content that shares most of its structure with the old one.
  */
 public sealed interface Content {
 
-    /** The word for it in commands and replies. */
+    /** Returns the name of this kind of content in commands and replies. */
     default String kind() {
         return kind(getClass());
     }
 
-    /** Whether there may be nodes below. */
+    /** Whether a node with this content may have children. */
     default boolean mayHaveChildren() {
         return false;
     }
 
     /**
-     * The content of an item, for a command that needs this kind.
+     * Returns the content of an item, or throws if the item is missing or of another kind.
      *
-     * @param item what is at the path
+     * @param item the item at the path; null if there is none
      */
     static <C extends Content> C require(Class<C> type, @Nullable Item item, TreePath path) {
         if (item == null) {
@@ -37,7 +37,7 @@ public sealed interface Content {
         return type.cast(item.content());
     }
 
-    /** The word for it in commands and replies. */
+    /** Returns the name of a kind of content in commands and replies. */
     static String kind(Class<? extends Content> type) {
         return type == Blob.class ? "blob" : type == Members.class ? "set" : "queue";
     }
@@ -46,14 +46,14 @@ public sealed interface Content {
         return new CommandException("WRONGTYPE " + path + " is a " + found + ", not a " + needed);
     }
 
-    /** The same without what it has collected: all that events tell about it. */
+    /** Returns this content without the elements of a set or queue, which change events do not keep. */
     Content outline();
 
     /**
-     * A value.
+     * A single value with its content type.
      *
-     * @param bytes never changed
-     * @param type as in HTTP's {@code Content-Type}
+     * @param bytes the value, which must not be modified
+     * @param type the media type, as in HTTP's {@code Content-Type}
      */
     record Blob(byte[] bytes, String type) implements Content {
         public static final String TEXT = "text/plain";
@@ -73,8 +73,8 @@ public sealed interface Content {
     /**
      * A set of values.
      *
-     * @param values in the order of their bytes
-     * @param bytes of all together
+     * @param values the members, in unsigned byte order
+     * @param bytes the total size of the members
      */
     record Members(TreePSet<byte[]> values, long bytes) implements Content {
         public static final Members NONE = new Members(TreePSet.empty(Arrays::compareUnsigned), 0);
@@ -96,8 +96,8 @@ public sealed interface Content {
     /**
      * A queue of values.
      *
-     * @param values the first to leave first
-     * @param bytes of all together
+     * @param values the elements, from the front to the back
+     * @param bytes the total size of the elements
      */
     record Queue(TreePVector<byte[]> values, long bytes) implements Content {
         public static final Queue NONE = new Queue(TreePVector.empty(), 0);

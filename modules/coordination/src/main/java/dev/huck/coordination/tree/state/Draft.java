@@ -10,9 +10,15 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePSet;
 
-/** The changes of one command. They take effect together, or not at all if one fails: until then nobody else sees them. */
+/**
+ * The changes that one command makes to the tree. They take effect together, or not at all if one fails, and are
+ * invisible to other commands until then.
+ */
 public final class Draft {
-    /** How many nodes can be deleted together: clients wait meanwhile, and each is a change that others want to hear of. */
+    /**
+     * The maximum number of nodes that one command deletes: other clients wait meanwhile, and each node produces a
+     * change event.
+     */
     static final int MOST_DELETED = 10_000;
 
     private final ReadContext context;
@@ -34,7 +40,7 @@ public final class Draft {
         return new State(root, newest, items, deadlines);
     }
 
-    /** What has changed so far, in order. */
+    /** Returns the change events of this transaction so far, in order. */
     public List<Event> events() {
         return events;
     }
@@ -43,13 +49,13 @@ public final class Draft {
         return context;
     }
 
-    /** The node at a path; null if there is none, or it has expired. */
+    /** Returns the node at a path; null if it does not exist or has expired. */
     public @Nullable Node find(TreePath path) {
         Node node = root.find(path);
         return node != null && (node.exists(context) || path.isRoot()) ? node : null;
     }
 
-    /** The same, where there must be one. */
+    /** Returns the node at a path, which must exist. */
     public Node require(TreePath path) {
         return Objects.requireNonNull(find(path));
     }
@@ -59,21 +65,21 @@ public final class Draft {
         return node == null ? null : node.item(context);
     }
 
-    /** The content of an item, which must be there and of this kind. */
+    /** Returns the content of the item at a path, which must exist and be of the given kind. */
     public <C extends Content> C content(Class<C> type, TreePath path) {
         return Content.require(type, item(path), path);
     }
 
-    /** Changes the content of an item, which must be there. Its time to live stays. */
+    /** Replaces the content of an existing item, and keeps its time to live. */
     public void change(TreePath path, Content content) {
         put(path, content, Objects.requireNonNull(item(path)).deadline(), false);
     }
 
     /**
-     * Stores something, and makes the directories above.
+     * Stores content at a path, and creates missing parent directories.
      *
-     * @param deadline as in {@link Item#deadline}
-     * @param conditional for the event
+     * @param deadline the expiry time, in the form of {@link Item#deadline}
+     * @param conditional whether the write had a condition; recorded in the change event
      */
     public Item put(TreePath path, Content content, long deadline, boolean conditional) {
         if (path.isRoot()) {
@@ -95,7 +101,7 @@ public final class Draft {
         return after;
     }
 
-    /** Deletes a node and all below it. There must be something. */
+    /** Deletes an existing node and all its descendants. */
     public void delete(TreePath path, boolean conditional) {
         if (path.isRoot()) {
             throw new CommandException("ERR the root can't be deleted; delete what is in it");
@@ -109,7 +115,7 @@ public final class Draft {
         change(path, found -> null);
     }
 
-    /** Counts nodes, but not many more than can be deleted. */
+    /** Counts the nodes of a subtree, and stops soon after the limit for deletion is exceeded. */
     private static int count(Node node, int before) {
         int count = before + 1;
         for (Node child : node.children().values()) {
@@ -121,7 +127,7 @@ public final class Draft {
         return count;
     }
 
-    /** The lowest first, as each node is deleted after what is below it. */
+    /** Records a deletion event for each item in a subtree, children before their parent. */
     private void forget(String path, Node node, boolean conditional) {
         for (Map.Entry<String, Node> child : node.children().entrySet()) {
             forget(TreePath.below(path, child.getKey()), child.getValue(), conditional);
@@ -131,7 +137,7 @@ public final class Draft {
         }
     }
 
-    /** Removes expired items, up to a number. What is below them stays. */
+    /** Removes up to the given number of expired items. The descendants of an expired item stay. */
     public void removeExpired(int most) {
         for (int left = most; left > 0 && isDue(); left--) {
             TreePath path = TreePath.of(deadlines.first().path());
@@ -139,7 +145,7 @@ public final class Draft {
         }
     }
 
-    /** The same for those at a path and above. */
+    /** Removes the expired items at a path and at its ancestors. */
     private void removeExpired(TreePath path) {
         for (int depth = 1; isDue() && depth <= path.depth(); depth++) {
             TreePath part = path.first(depth);
@@ -195,7 +201,7 @@ public final class Draft {
     }
 
     private interface Change {
-        /** Null if nothing is left. */
+        /** Returns the updated node; null to remove the node. */
         @Nullable
         Node of(Node node);
     }
@@ -204,7 +210,10 @@ public final class Draft {
         root = Objects.requireNonNull(change(root, path, 0, change));
     }
 
-    /** Changes a node, and so those above. Makes them if there are none, and removes them if they have become empty. */
+    /**
+     * Updates a node and copies its ancestors. Creates missing nodes on the path, and removes nodes that have become
+     * empty.
+     */
     private static @Nullable Node change(Node node, TreePath path, int depth, Change change) {
         if (depth == path.depth()) {
             return change.of(node);

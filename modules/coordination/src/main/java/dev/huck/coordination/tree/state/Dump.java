@@ -14,7 +14,10 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 import org.pcollections.TreePVector;
 
-/** The tree's section of a snapshot. Later versions read it, so a change of the format gets a new number. */
+/**
+ * Writes and reads the tree's section of a snapshot. Later releases must read it, so any change of the format needs a
+ * new format number.
+ */
 public final class Dump {
     private static final int FORMAT = 1;
     private static final int NOTHING = 0;
@@ -83,7 +86,7 @@ public final class Dump {
         out.write(bytes);
     }
 
-    /** Reads the section into an empty tree. */
+    /** Reads the tree's section of a snapshot into an empty tree. */
     public static void read(DataInput in, Tree tree) throws IOException {
         int format = in.readInt();
         if (format != FORMAT) {
@@ -111,7 +114,7 @@ public final class Dump {
         tree.restore(new State(root, newest, reader.items, reader.deadlines), events);
     }
 
-    /** Collects, on the way, what is not written because it follows from the rest. */
+    /** Reads nodes, and recomputes the item count and the set of deadlines, which the snapshot does not store. */
     private static final class Reader {
         private final DataInput in;
         private long items;

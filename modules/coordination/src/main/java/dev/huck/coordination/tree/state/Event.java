@@ -3,14 +3,14 @@ package dev.huck.coordination.tree.state;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change to one node.
+ * One change to one tree node.
  *
- * @param id counts changes, without gaps
- * @param path of the node
- * @param before what was there
- * @param after what is there since; null if it was deleted
- * @param ttl how many seconds were left at that moment; {@link Item#NO_TTL} if it stays, or stayed
- * @param conditional whether the command was to do it only under a condition
+ * @param id the sequence number of the change; the numbers have no gaps
+ * @param path the path of the changed node
+ * @param before the item before the change; null if the item was created
+ * @param after the item after the change; null if the item was deleted
+ * @param ttl the item's remaining seconds to live at the time of the change; {@link Item#NO_TTL} if it has no expiry
+ * @param conditional whether the command that made the change had a condition
  * @param last the id of the last change that the same command has made
  */
 public record Event(
@@ -24,7 +24,7 @@ public record Event(
         return after == null ? "delete" : before == null ? "create" : "set";
     }
 
-    /** Roughly how much memory it keeps in use. */
+    /** Estimates how much memory this event retains. */
     public long bytes() {
         return 200L + 2L * path.length() + bytes(before) + bytes(after);
     }

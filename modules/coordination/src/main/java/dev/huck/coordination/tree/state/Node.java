@@ -5,22 +5,22 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * A node of the tree. Immutable: a change makes a new one, and new ones of all nodes above. So a root is the whole tree
- * at one moment.
+ * A node of the tree. Immutable: a change creates a new node and new copies of all its ancestors. So a root node is a
+ * snapshot of the whole tree.
  *
- * <p>A node without an item is a directory, and is there as long as something is below it.
+ * <p>A node without an item is a directory, which exists as long as it has children.
  *
- * @param version raised by each change to the node or to one below it; 0 when it is made
- * @param first the version with which nodes below it begin: above that of every one that has been deleted, so that a guard never takes
- *     a node for an earlier one of that name
- * @param item what is stored here
- * @param children by name
+ * @param version incremented by each change to the node or to a descendant
+ * @param first the version with which new children start. It is above the version of every deleted child, so that a
+ *     guard never mistakes a node for an earlier node of the same name
+ * @param item the item stored at this node; null for a directory
+ * @param children the child nodes, by name
  */
 public record Node(long version, long first, @Nullable Item item, TreePMap<String, Node> children) {
     public static final TreePMap<String, Node> NONE = TreePMap.empty();
     static final Node EMPTY_ROOT = new Node(0, 0, null, NONE);
 
-    /** One that its first change makes. */
+    /** Returns an empty node whose first change gives it the given version. */
     static Node fresh(long first) {
         return new Node(first - 1, first, null, NONE);
     }
@@ -29,17 +29,17 @@ public record Node(long version, long first, @Nullable Item item, TreePMap<Strin
         return item == null && children.isEmpty();
     }
 
-    /** The item, if its time is not over. */
+    /** Returns the node's item; null if it has none or the item has expired. */
     public @Nullable Item item(ReadContext context) {
         return item != null && item.isOver(context) ? null : item;
     }
 
-    /** Whether something is here or below. */
+    /** Whether this node or one of its descendants has an unexpired item. */
     public boolean exists(ReadContext context) {
         return item(context) != null || children.values().stream().anyMatch(child -> child.exists(context));
     }
 
-    /** The node at a path below this one. */
+    /** Returns the node at a path relative to this node; null if there is none. */
     public @Nullable Node find(TreePath path) {
         Node node = this;
         for (String name : path.names()) {
@@ -51,7 +51,7 @@ public record Node(long version, long first, @Nullable Item item, TreePMap<Strin
         return node;
     }
 
-    /** The item at a path below this node, if its time is not over. */
+    /** Returns the item at a path relative to this node; null if there is none or it has expired. */
     public @Nullable Item item(TreePath path, ReadContext context) {
         Node node = find(path);
         return node == null ? null : node.item(context);
@@ -61,7 +61,7 @@ public record Node(long version, long first, @Nullable Item item, TreePMap<Strin
         return new Node(version + 1, first, changed, children);
     }
 
-    /** With another child in place of one, or without it. */
+    /** Returns a copy in which one child is replaced, or removed if {@code after} is null. */
     Node with(String name, @Nullable Node before, @Nullable Node after) {
         if (after != null) {
             return new Node(version + 1, first, item, children.plus(name, after));

@@ -4,20 +4,20 @@ import java.util.Comparator;
 import org.pcollections.TreePSet;
 
 /**
- * The tree at one moment. Immutable.
+ * An immutable version of the whole tree.
  *
- * @param root is always there
+ * @param root the root node, which always exists
  * @param newest the id of the last change
- * @param items how many nodes have one
- * @param deadlines of items that do not stay, the next first
+ * @param items the number of nodes that have an item
+ * @param deadlines the expiry times of all items that have one, earliest first
  */
 public record State(Node root, long newest, long items, TreePSet<Deadline> deadlines) {
 
     /**
-     * When an item is gone.
+     * The expiry time of one item.
      *
-     * @param nanos in replicated time, since the epoch
-     * @param path of its node
+     * @param nanos the expiry time in replicated time, since the epoch
+     * @param path the path of the item's node
      */
     record Deadline(long nanos, String path) {}
 

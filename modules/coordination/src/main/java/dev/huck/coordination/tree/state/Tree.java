@@ -6,19 +6,19 @@ import dev.huck.raft.api.WriteContext;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** The tree as it is, and its last changes. */
+/** Holds the current version of the tree and the history of its recent changes. */
 public final class Tree {
-    /** On which each change is announced, by its number. */
+    /** The pub/sub channel on which the newest change number is published after each change. */
     public static final String CHANNEL = "coordination:changes";
 
     private static final byte[] CHANNEL_BYTES = CHANNEL.getBytes(StandardCharsets.UTF_8);
-    /** Clients' commands have to wait meanwhile. */
+    /** Limits the items that expire in one step, because client commands wait meanwhile. */
     private static final int MOST_EXPIRED = 10_000;
 
     private Window window = new Window();
     private State state = State.EMPTY;
 
-    /** Changes the tree by a draft, and replies. */
+    /** The body of a write command: changes the tree through a transaction, and writes the reply. */
     @FunctionalInterface
     public interface Edit {
         void run(Draft draft, Command command, Reply reply);
@@ -32,7 +32,7 @@ public final class Tree {
         return window;
     }
 
-    /** Lets a command change the tree. If it fails, nothing has changed. */
+    /** Runs a write command in a transaction. If the command fails, the tree is unchanged. */
     public void change(WriteContext context, Command command, Reply reply, Edit edit) {
         Draft draft = new Draft(state, context);
         draft.removeExpired(MOST_EXPIRED);
@@ -40,7 +40,7 @@ public final class Tree {
         take(draft, context);
     }
 
-    /** Removes what should be gone, or the first part of it. */
+    /** Removes expired items, up to the limit for one step. */
     public void expire(WriteContext context) {
         Draft draft = new Draft(state, context);
         draft.removeExpired(MOST_EXPIRED);
@@ -59,10 +59,10 @@ public final class Tree {
     }
 
     /**
-     * Begins a cluster that was restored from a backup. Clients can't continue after a change of the old cluster: they
-     * would miss what has happened here instead.
+     * Clears the change history and raises the change number in a cluster that was restored from a backup. Clients must
+     * not resume after a change of the old cluster, because they would miss the changes made here.
      *
-     * @param micros since the epoch: more than any count of changes
+     * @param micros the time in microseconds since the epoch, which exceeds any count of changes
      */
     public void afterBackup(long micros) {
         state = new State(state.root(), Math.max(state.newest(), micros), state.items(), state.deadlines());

@@ -5,15 +5,15 @@ import dev.huck.raft.api.Command;
 import java.util.List;
 
 /**
- * Where a node is, such as {@code /some/node}.
+ * The path of a tree node, such as {@code /some/node}.
  *
  * @param text the whole path; "/" for the root
- * @param names of the nodes on the way, from the top; none for the root
+ * @param names the segments of the path; empty for the root
  */
 public record TreePath(String text, List<String> names) {
     public static final TreePath ROOT = new TreePath("/", List.of());
 
-    /** Reads an argument; errors say how to write it. */
+    /** Parses a path argument. The error replies describe the expected form. */
     public static TreePath of(Command command, int argument) {
         return of(PathArgument.of(command, argument));
     }
@@ -33,7 +33,7 @@ public record TreePath(String text, List<String> names) {
         return names.size();
     }
 
-    /** The node above; of the root, itself. */
+    /** Returns the path of the parent node; the root is its own parent. */
     public static String parent(String path) {
         return path.substring(0, Math.max(1, path.lastIndexOf('/')));
     }
@@ -47,7 +47,7 @@ public record TreePath(String text, List<String> names) {
         return isRoot() || (path.length() > length && path.charAt(length) == '/' && path.startsWith(text));
     }
 
-    /** The path of one of the nodes on the way. */
+    /** Returns the path of the ancestor at the given depth. */
     public TreePath first(int depth) {
         return depth == 0
                 ? ROOT

@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The last changes, for clients that were away. They are part of the state, so that a node that has just got a snapshot
- * has them too.
+ * The most recent changes of the tree, for clients that reconnect. The history is replicated state, so a node that has
+ * just installed a snapshot has it too.
  */
 public final class Window {
     static final int MOST = 100_000;
@@ -13,7 +13,7 @@ public final class Window {
 
     private final int most;
     private final long mostBytes;
-    /** The first ones may have left the window already: they are removed together. */
+    /** The first {@link #gone} events are already evicted; they are removed from the list in bulk. */
     private List<Event> events = new ArrayList<>();
 
     private int gone;
@@ -28,7 +28,9 @@ public final class Window {
         this.mostBytes = mostBytes;
     }
 
-    /** Adds what one command has changed. That is there until the next one, however much it is. */
+    /**
+     * Adds the changes of one command. They are kept at least until the next command, even if they exceed the limits.
+     */
     public void add(List<Event> together) {
         events.addAll(together);
         for (Event event : together) {
@@ -47,15 +49,15 @@ public final class Window {
         return events.size() - gone;
     }
 
-    /** From the oldest on; valid until the next change. */
+    /** Returns the retained events, oldest first. The list is valid until the next change. */
     public List<Event> events() {
         return events.subList(gone, events.size());
     }
 
     /**
-     * Those after a change.
+     * Returns the events after the given change.
      *
-     * @param id at least that before the oldest in the window
+     * @param id a change number, at least that of the change just before the oldest retained event
      */
     public List<Event> after(long id) {
         if (size() == 0) {

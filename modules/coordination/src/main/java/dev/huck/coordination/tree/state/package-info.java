@@ -1,2 +1,5 @@
-/** The tree itself: its nodes, its last changes, how it is changed, and its section of a snapshot. The commands are built on it. */
+/**
+ * The state of the tree: its nodes, change history, transactions and snapshot format. The tree's commands are built on
+ * this package.
+ */
 package dev.huck.coordination.tree.state;
