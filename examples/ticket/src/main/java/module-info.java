@@ -1,4 +1,4 @@
-/** A server that hands out numbers, in twenty lines. */
+/** An example server that hands out unique, increasing numbers. */
 @org.jspecify.annotations.NullMarked
 module dev.huck.example.tickets {
     requires dev.huck.json;

@@ -1,4 +1,7 @@
-/** A server that keeps measurements: an example of commands that wait, or change, or are due. */
+/**
+ * An example server that stores measurements. It shows blocking commands, commands that are rewritten before
+ * replication, and expiry.
+ */
 @org.jspecify.annotations.NullMarked
 module dev.huck.example.timeseries {
     requires dev.huck.server;

@@ -1,4 +1,4 @@
-/** Scripts in Lua 5.1 as Redis has them, found by {@link java.util.ServiceLoader}. Exports nothing. */
+/** Redis-compatible Lua 5.1 scripting, found by {@link java.util.ServiceLoader}. The module exports nothing. */
 @org.jspecify.annotations.NullMarked
 module dev.huck.script.lua {
     requires dev.huck.raft.api;

@@ -1,4 +1,7 @@
-/** An application outside the house: compiled against the API alone, its engine, log and transport found at run time. */
+/**
+ * A sample user application that is compiled against the API alone. Its engine, log store and transport are found at
+ * run time.
+ */
 @org.jspecify.annotations.NullMarked
 module dev.huck.example.ticket {
     requires dev.huck.raft.api;

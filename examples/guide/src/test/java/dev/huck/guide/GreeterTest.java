@@ -24,7 +24,7 @@ class GreeterTest {
         }
         long count = cluster.send("greet", "hello").asLong();
         long next = cluster.send("greet", "HELLO").asLong();
-        while (next == count + 1) { // The new version is agreed on in the background.
+        while (next == count + 1) { // The nodes agree on the new version in the background.
             count = next;
             next = cluster.send("greet", "HELLO").asLong();
         }

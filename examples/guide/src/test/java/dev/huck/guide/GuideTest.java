@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What the guide shows is what is compiled and run here. */
+/** Checks that the guide's Java samples are quoted from code that the build compiles and runs. */
 class GuideTest {
     private static final Path PROJECT = Path.of(System.getProperty("huck.home"));
     private static final Path GUIDE = PROJECT.resolve("docs/guide");

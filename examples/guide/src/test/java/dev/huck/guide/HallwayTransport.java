@@ -14,14 +14,17 @@ import java.util.concurrent.PriorityBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Passes frames between nodes of one JVM. It has no ports, so clients are those of {@code Node.client()}. */
+/**
+ * A sample transport that passes frames between nodes in one JVM. It opens no ports, so clients must use
+ * {@code Node.client()}.
+ */
 final class HallwayTransport implements Transport {
     private static final Map<String, HallwayTransport> OPEN = new ConcurrentHashMap<>();
     private static final AtomicInteger PORTS = new AtomicInteger(100);
     private static final long MOST_BYTES = 32 << 20;
 
     private final String address;
-    /** The urgent lanes first, and each in order. */
+    /** The received frames: urgent lanes first, and in order of arrival within each lane. */
     private final PriorityBlockingQueue<Frame> arrived =
             new PriorityBlockingQueue<>(16, Comparator.comparing(Frame::lane).thenComparing(Frame::number));
 
@@ -60,7 +63,7 @@ final class HallwayTransport implements Transport {
                 gateway.received(frame.bytes);
             }
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt(); // closed
+            Thread.currentThread().interrupt(); // close() has interrupted the thread
         }
     }
 
@@ -72,7 +75,7 @@ final class HallwayTransport implements Transport {
         }
     }
 
-    /** Drops what does not fit: the engine sends it again. */
+    /** Drops a frame if the queue is full; the engine sends it again. */
     private void arrive(Lane lane, byte[] frame) {
         if (waiting.addAndGet(frame.length) > MOST_BYTES && !arrived.isEmpty()) {
             waiting.addAndGet(-frame.length);

@@ -15,8 +15,8 @@ import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 
 /**
- * Keeps the log in memory, and each change as a record in one file: length, checksum, kind, index, term, payload. The file
- * is never shortened, so this is an example and not for a busy node.
+ * A sample log store that keeps the log in memory, and appends each change as a record to one file: length, checksum,
+ * kind, index, term, payload. The file is never compacted, so the store does not suit a busy node.
  */
 final class JournalStore implements LogStore {
     static final String FILE = "records";
@@ -28,7 +28,7 @@ final class JournalStore implements LogStore {
 
     private final LogDirectory lock;
     private final RandomAccessFile changes;
-    /** Says how much of the changes was synced, to tell a torn record from a damaged one. */
+    /** Records how many bytes of the journal were synced, to distinguish a torn write from corruption. */
     private final RandomAccessFile synced;
 
     private final List<LogEntry> entries = new ArrayList<>();
@@ -41,7 +41,7 @@ final class JournalStore implements LogStore {
         changes = new RandomAccessFile(real.resolve(FILE).toFile(), "rw");
         synced = new RandomAccessFile(real.resolve(FILE + ".synced").toFile(), "rw");
         try {
-            LogDirectory.sync(real); // Otherwise a power failure could take the names of the files.
+            LogDirectory.sync(real); // Otherwise a power failure could lose the directory entries of the new files.
             load(real);
         } catch (IOException e) {
             close();
@@ -60,11 +60,11 @@ final class JournalStore implements LogStore {
         if (whole < (synced.length() == 8 ? synced.readLong() : 0)) {
             throw new CorruptLogException(directory.resolve(FILE) + " is damaged at offset " + whole, 0);
         }
-        changes.setLength(whole); // The rest was torn by a crash, and nobody was told that it was synced.
+        changes.setLength(whole); // A crash tore the rest, which was never reported as synced.
         changes.seek(whole);
     }
 
-    /** The record at an offset; null if there is no whole one. */
+    /** Reads the record at an offset; returns null if it is incomplete or its checksum is wrong. */
     private ByteBuffer next(long offset) throws IOException {
         long left = changes.length() - offset;
         changes.seek(offset);
@@ -116,7 +116,7 @@ final class JournalStore implements LogStore {
         try {
             changes.write(record.array());
         } catch (IOException e) {
-            failure = e; // What follows half a record could not be read.
+            failure = e; // Records appended after a partial record would be unreadable.
             throw e;
         }
         replay(kind, new LogEntry(index, term, payload));
@@ -178,11 +178,11 @@ final class JournalStore implements LogStore {
         try {
             changes.getFD().sync();
         } catch (IOException e) {
-            failure = e; // A second attempt could succeed although the data is gone.
+            failure = e; // A retried sync could succeed although the data is lost.
             throw e;
         }
         synced.seek(0);
-        synced.writeLong(changes.getFilePointer()); // It may lag, so it need not be synced itself.
+        synced.writeLong(changes.getFilePointer()); // This offset may lag, so it needs no sync itself.
     }
 
     @Override

@@ -24,7 +24,7 @@ class RaffleTest {
         Storm.of(Raffle::new).commands(RaffleTest::command).seeds(seeds).run();
     }
 
-    /** The same with the clock of its own machine, as one might write it at first. */
+    /** A deliberately wrong raffle that reads the computer's clock instead of replicated time. */
     private static final class WrongRaffle extends Raffle {
         @Override
         String draw(WriteContext context) {

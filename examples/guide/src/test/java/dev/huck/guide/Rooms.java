@@ -19,9 +19,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
-/** Meeting rooms: whoever finds one taken may wait for it. */
+/** A state machine for meeting rooms. A client that finds a room occupied can block until it is free. */
 class Rooms implements Machine {
-    /** Until when each room is taken, in nanoseconds. */
+    /** The replicated time until which each room is occupied, in nanoseconds. */
     private final Map<String, Long> taken = new TreeMap<>();
 
     private final CommandTable commands = CommandTable.builder()

@@ -33,7 +33,7 @@ class RoomsTest {
             CompletableFuture<Result> waiting =
                     other.send("enter", "blue", 60_000).toCompletableFuture();
             assertEquals("OK", waiting.join().asString());
-            // A little less, as the cluster's clock is not this one.
+            // Allow slightly less than 300 ms, because the cluster's clock differs from this one.
             assertTrue(Duration.ofNanos(System.nanoTime() - began).toMillis() >= 290, "it has not waited");
             assertEquals(
                     new Result.Bool(false),

@@ -48,8 +48,8 @@ final class StockDesk implements AutoCloseable {
         return switch (code) {
             case "SOLDOUT" -> 409;
             case "TRY" -> 421; // Another node leads; the text has its address.
-            case "CLUSTERDOWN", "BUSY" -> 503; // Nothing was done: try again.
-            case "UNKNOWN" -> 504; // It may have been done.
+            case "CLUSTERDOWN", "BUSY" -> 503; // The command was not applied: try again.
+            case "UNKNOWN" -> 504; // The command may have been applied.
             default -> 500;
         };
     }

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Programs that were written against a released package still compile, and still run without being compiled again. */
+/** Checks that programs written against a released API still compile, and still run without recompilation. */
 class ApiIT {
     /** A released module that exports packages. */
     record Api(Release release, Path jar, String module, Set<String> packages) {
@@ -41,7 +41,10 @@ class ApiIT {
             return Release.currentJar(Release.baseName(jar));
         }
 
-        /** The released jars come first. The current class path adds the libraries that their signatures name. */
+        /**
+         * Returns the released jars, followed by the current class path, which supplies the libraries that their
+         * signatures mention.
+         */
         List<Path> classPath() {
             return Stream.concat(release.files("jars").stream(), Release.currentClassPath().stream())
                     .toList();
@@ -97,7 +100,8 @@ class ApiIT {
                 Release.currentClassPath().stream().map(Path::toString).toList());
         api.packages()
                 .forEach(name -> options.getFilters().getIncludes().add(new JavadocLikePackageFilter(name, true)));
-        // japicmp objects because a class might inherit a second default of the same method.
+        // Allow abstract methods to gain a default. japicmp objects to that because a class might inherit two defaults
+        // of one method.
         options.addOverrideCompatibilityChange(new JarArchiveComparatorOptions.OverrideCompatibilityChange(
                 JApiCompatibilityChangeType.METHOD_ABSTRACT_NOW_DEFAULT, true, true, JApiSemanticVersionLevel.MINOR));
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every server has its released commands and subcommands. */
+/** Checks that every server still has its released commands and subcommands. */
 class CommandsIT {
     /** The position of the subcommands in an element of the reply to COMMAND. */
     private static final int SUBCOMMANDS = 9;

@@ -15,16 +15,21 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A node that opens a released directory replies as the release did. Half of the data is replayed from the log. */
+/**
+ * Checks that a node that opens a data directory written by a release gives the same replies as that release did. Half
+ * of the data is replayed from the log.
+ */
 class DirectoriesIT {
     private static final ObjectMapper JSON = new ObjectMapper();
-    /** The port at which {@code make} runs its nodes. A member of Ratis can't move. */
+    /** The port on which {@code testing/released/make} ran its nodes. A Ratis member cannot change its address. */
     private static final int RATIS_PORT = 7591;
 
     @TempDir
     Path folder;
 
-    /** The releases whose replies were recorded; {@link FirstReleaseIT} checks the first. */
+    /**
+     * Returns the releases with recorded replies, which are all but the first; {@link FirstReleaseIT} checks the first.
+     */
     static List<Release> releases() {
         return Release.all().subList(1, Release.all().size());
     }
@@ -122,7 +127,9 @@ class DirectoriesIT {
         }
     }
 
-    /** The seconds that a session of the coordinator has left count down while the test runs. */
+    /**
+     * Removes the remaining seconds of coordinator sessions from a reply, because they count down while the test runs.
+     */
     private static String withoutTimeLeft(String reply) {
         return reply.replaceAll("\"left\",\\d+", "\"left\"");
     }

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The directories of the first release open with their strings, their session and their members. */
+/**
+ * Checks that the data directories of the first release open with their strings, their client session and their
+ * members.
+ */
 @Tag("ci")
 class FirstReleaseIT {
     @TempDir
@@ -38,7 +41,7 @@ class FirstReleaseIT {
             node.start();
             lead(node);
             assertEquals("[a voter, b learner]", members(node).toString());
-            // Its client may repeat what it has no answer to, and goes on counting.
+            // The session's client can retry an unanswered command, and continues its sequence numbers.
             Object session = node.ask("GET", "session");
             assertEquals(1L, node.ask("RAFT", "SESSION", "DO", session, 1, 1, "INCR", "counter"));
             assertEquals(2L, node.ask("RAFT", "SESSION", "DO", session, 2, 1, "INCR", "counter"));

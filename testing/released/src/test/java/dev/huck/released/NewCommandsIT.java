@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands that the first release lacks, in a cluster in which some nodes still run that release. */
+/** Tests commands that the first release lacks, in a cluster in which some nodes still run that release. */
 @Tag("long")
 class NewCommandsIT {
     private static final String OLDER =
@@ -28,7 +28,8 @@ class NewCommandsIT {
     void takeEffectOnceAllNodesKnowThem() throws Exception {
         List<String> release = Release.first().cloneCommand();
         try (ClusterProcesses cluster = new ClusterProcesses(folder)) {
-            // The first node sets the timeouts of all. With these, the updated one leads for as long as it is meant to.
+            // The first node sets the timeouts for the cluster. Long timeouts keep the upgraded node the leader for as
+            // long as the test needs.
             NodeProcess first = cluster.prepare(ClusterProcesses.LONG_TIMEOUTS)
                     .program(release)
                     .start();
@@ -43,7 +44,7 @@ class NewCommandsIT {
             assertEquals(new Wire.Failure(OLDER), updated.ask("LPUSH", "list", "a"));
             assertEquals(new Wire.Failure(OLDER), updated.ask("SET", "key", "value", "EX", "100"));
             assertTransactionRefused(updated);
-            Thread.sleep(2_500); // They compare their data once a second.
+            Thread.sleep(2_500); // The nodes run a divergence check once a second.
 
             for (NodeProcess old : List.of(first, second)) {
                 assertEquals(0, old.terminate(), old.complained());
@@ -58,7 +59,7 @@ class NewCommandsIT {
                 assertFalse(node.complained().contains("differ"), node.complained());
             }
 
-            cluster.awaitCaughtUp(); // The other two may have agreed on the new version without it.
+            cluster.awaitCaughtUp(); // The other two nodes may have agreed on the new version without the third.
             second.terminate();
             second.program(release).launch();
             assertTrue(second.awaitExit() != 0, "a node of the release can't follow any more");

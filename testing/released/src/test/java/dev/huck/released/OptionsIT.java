@@ -22,11 +22,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Scripts that call a released program can call the current one: {@code --help} is compared with the released text. */
+/**
+ * Checks that scripts written for a released program can call the current program, by comparing {@code --help} with the
+ * released text.
+ */
 class OptionsIT {
     private static final String PEERS = "huck-bench_peers";
 
-    /** An option in picocli's list, or in a shell script's list of examples. */
+    /** Matches an option in picocli's option list, or in a shell script's list of examples. */
     private static final Pattern OPTION =
             Pattern.compile("(?m)^(?: {6}| {2}(-\\w), | {2}bin/\\S+ )(--(?:\\[no-])?[\\w-]+)(\\[=|=)?");
 
@@ -36,7 +39,7 @@ class OptionsIT {
     @TempDir
     Path folder;
 
-    /** The names of the help files: a program and its subcommand, joined by an underscore. */
+    /** Returns the names of the help files: a program and its subcommand, joined by an underscore. */
     static Stream<String> programs() {
         return Release.all().stream()
                 .flatMap(release -> release.files("help").stream())
@@ -83,7 +86,9 @@ class OptionsIT {
         return new Tool(folder, variables, words.toArray()).ends(0, "--");
     }
 
-    /** Each option with the sign of its value, and each letter with the option for which it stands. */
+    /**
+     * Returns each long option with a marker for whether it takes a value, and each short option with its long form.
+     */
     private static Set<String> options(String help) {
         Set<String> options = new TreeSet<>();
         for (Matcher option = OPTION.matcher(help); option.find(); ) {
@@ -95,7 +100,7 @@ class OptionsIT {
         return options;
     }
 
-    /** The words of the synopsis that are not in brackets. */
+    /** Returns the words of the synopsis that are outside brackets, which are the required arguments. */
     private static List<String> required(String help) {
         Matcher synopsis = SYNOPSIS.matcher(help);
         String words = synopsis.find() ? synopsis.group(1) : "";

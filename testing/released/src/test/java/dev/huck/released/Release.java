@@ -17,9 +17,9 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** The folder of one release. README.md describes its files. */
+/** The folder with the recorded files of one release. {@code testing/released/README.md} describes the files. */
 record Release(Path folder) {
-    /** Oldest first. */
+    /** Returns all releases, oldest first. */
     static List<Release> all() {
         return list(Home.resolve("testing/released")).stream()
                 .filter(folder -> Files.exists(folder.resolve("release.properties")))
@@ -36,7 +36,7 @@ record Release(Path folder) {
         return all().get(all().size() - 1);
     }
 
-    /** The class path of these tests, which has the jars of the current build. */
+    /** Returns the class path of these tests, which has the jars of the current build. */
     static List<Path> currentClassPath() {
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(Path::of)
@@ -93,12 +93,14 @@ record Release(Path folder) {
         }
     }
 
-    /** The command that starts this release's clone. */
+    /** Returns the command line that starts this release's clone. */
     List<String> cloneCommand() throws IOException {
         return cloneCommand(List.of());
     }
 
-    /** The command that starts this release's clone, log store and transport on the current API and engine. */
+    /**
+     * Returns the command line that starts this release's clone, log store and transport on the current API and engine.
+     */
     List<String> cloneCommandOnCurrentEngine() throws IOException {
         return cloneCommand(List.of("raft-api", "raft-core"));
     }

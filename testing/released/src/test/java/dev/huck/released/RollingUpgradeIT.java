@@ -15,7 +15,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Released nodes are upgraded one by one under writes, and one is downgraded again. No acknowledged write is lost. */
+/**
+ * Upgrades released nodes one by one under a write load, and downgrades one again. No acknowledged write may be lost.
+ */
 class RollingUpgradeIT {
     @TempDir
     Path folder;
@@ -60,7 +62,10 @@ class RollingUpgradeIT {
         }
     }
 
-    /** Restarts the node and makes it the leader, so that each version leads followers of the other while writes go on. */
+    /**
+     * Restarts a node and makes it the leader, so that each version leads followers of the other version while writes
+     * continue.
+     */
     private static void restart(ClusterProcesses cluster, NodeProcess node, Writer writer) throws Exception {
         assertEquals(0, node.terminate(), node.complained());
         writer.awaitAcknowledgedSince(System.nanoTime());

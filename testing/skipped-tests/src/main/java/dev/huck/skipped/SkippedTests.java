@@ -25,7 +25,7 @@ public final class SkippedTests {
     /**
      * Prints the list, and writes it to {@code target/skipped.txt}.
      *
-     * @param arguments the project's folder, the time at which the build started, and the tags that it excluded
+     * @param arguments the project's folder, the time at which the build started, and the tags that the build excluded
      */
     public static void main(String[] arguments) throws IOException {
         Path project = Path.of(arguments[0]);
@@ -37,7 +37,9 @@ public final class SkippedTests {
         }
     }
 
-    /** Reads the reports that were written since {@code start}. Older ones are of other builds. */
+    /**
+     * Returns the skipped tests from the reports written since {@code start}. Older reports belong to earlier builds.
+     */
     static NavigableSet<String> find(Path project, Instant start) throws IOException {
         List<Path> reports;
         try (Stream<Path> files = Files.find(
@@ -54,7 +56,7 @@ public final class SkippedTests {
             if (name.startsWith("TEST-") && name.endsWith(".xml")) {
                 addSkippedCases(report, lines);
             } else if (name.endsWith("-output.txt")) {
-                // A test that skips only a part of itself prints a line. Its output need not be valid UTF-8.
+                // A test that skips only a part of itself prints a SKIPPED line. Test output need not be valid UTF-8.
                 new String(Files.readAllBytes(report), UTF_8)
                         .lines()
                         .filter(line -> line.startsWith(PREFIX))
@@ -86,7 +88,10 @@ public final class SkippedTests {
         }
     }
 
-    /** A disabled test has its reason in an attribute, and a failed assumption in the first line of its stack trace. */
+    /**
+     * Returns why a test was skipped. A disabled test has the reason in an attribute, and a failed assumption has it in
+     * the first line of the stack trace.
+     */
     private static String reason(Element skipped) {
         String message = skipped.getAttribute("message");
         String text = message.isBlank() ? skipped.getTextContent().replaceFirst("^\\s*[\\w.]+: ", "") : message;

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The commands of Uhaha's README, given to this ticket server; with ports that are free. */
+/** Sends the commands from Uhaha's README to this ticket server, using free ports. */
 @Tag("ci")
 class UhahaReadmeIT {
     private static final List<NodeProcess> NODES = new ArrayList<>();
@@ -50,7 +50,7 @@ class UhahaReadmeIT {
                 .launcher("ticket")
                 .asTypedIn(folder);
         NODES.add(node);
-        // The first node has to stay the leader, even on a busy machine.
+        // Long timeouts keep the first node the leader, even on a busy computer.
         node.launch("--election-timeout-min", "10s", "--election-timeout-max", "20s");
         return node;
     }
@@ -60,7 +60,7 @@ class UhahaReadmeIT {
         NODES.forEach(NodeProcess::close);
     }
 
-    /** The reply of the first node, as it is sent; empty while that does not answer. */
+    /** Returns the raw reply of the first node; empty if the node does not answer. */
     private static String ask(String command) {
         return ask(PORTS[0], command);
     }

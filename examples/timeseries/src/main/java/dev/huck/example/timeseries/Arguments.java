@@ -4,16 +4,16 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import java.util.regex.Pattern;
 
-/** Reads the arguments of commands. Errors say what to send instead. */
+/** Parses the arguments of the time series commands. The error replies describe the expected form. */
 final class Arguments {
-    /** In the year 2116, so that a time and {@link #LONGEST_SECONDS} can be added. */
+    /** A time in the year 2116, low enough that adding a retention of {@link #LONGEST_SECONDS} cannot overflow. */
     static final long LAST_TIME = Long.MAX_VALUE / 2;
 
-    /** A century. */
+    /** One hundred years. */
     static final long LONGEST_SECONDS = 3_155_760_000L;
 
     private static final Pattern NAME = Pattern.compile("[\\w.:/-]{1,100}");
-    /** Java itself would also take words, hexadecimal numbers and spaces. */
+    /** Stricter than {@code Double.parseDouble}, which also accepts words, hexadecimal numbers and spaces. */
     private static final Pattern NUMBER = Pattern.compile("[-+]?(\\d+\\.?\\d*|\\.\\d+)([eE][-+]?\\d+)?");
 
     private Arguments() {}

@@ -9,15 +9,15 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Writes the points of one client, line by line, and answers each line with one. */
+/** Serves one client of the line protocol: writes the points of each input line, and answers it with one line. */
 final class LineHandler implements ByteHandler {
     private static final int LONGEST = 10_000;
     private static final Result HELP = new Result.Error("ERR send lines such as: put temperature 21.5");
 
     private final ByteConnection connection;
-    /** The beginning of the next line. */
+    /** The incomplete last line of the input so far. */
     private String rest = "";
-    /** Completed once everything is answered. */
+    /** Completes when all lines received so far have been answered. */
     private CompletionStage<Void> answered = CompletableFuture.completedFuture(null);
 
     LineHandler(ByteConnection connection) {
@@ -51,7 +51,7 @@ final class LineHandler implements ByteHandler {
         connection.write(StandardCharsets.UTF_8.encode(text + "\n"));
     }
 
-    /** A client that does not read its answers is not read from, either. */
+    /** Resumes reading only if the client is reading its answers, which gives backpressure. */
     private void readOn() {
         if (connection.isWritable()) {
             connection.setReading(true);

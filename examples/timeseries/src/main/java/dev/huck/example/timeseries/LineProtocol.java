@@ -6,12 +6,14 @@ import dev.huck.raft.api.spi.Protocol;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** Takes points from programs that know nothing of Redis: {@code echo put load 0.4 | nc -w 1 localhost 11001}. */
+/**
+ * A plain-text protocol for programs that have no Redis client: {@code echo put load 0.4 | nc -w 1 localhost 11001}.
+ */
 public final class LineProtocol implements Protocol {
-    /** No command of Redis, and not the {@code PUT} of a browser. */
+    /** The first bytes of this protocol, which match neither a Redis command nor HTTP's upper-case {@code PUT}. */
     private static final ByteBuffer START = StandardCharsets.US_ASCII.encode("put ");
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Called by {@link java.util.ServiceLoader}. */
     public LineProtocol() {}
 
     @Override

@@ -5,11 +5,11 @@ import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 
 /**
- * Some points of a series, in order of time. Nobody changes the arrays: a change copies them, which is quick as they are
- * short, and a snapshot can be written from the old ones meanwhile.
+ * A block of consecutive points of a series, in order of time. The arrays are never modified: a change copies them,
+ * which is fast because they are short, and a snapshot can still be written from the old arrays.
  */
 record Points(long[] times, double[] values) {
-    /** A longer array wastes less memory, and takes longer to copy. */
+    /** The maximum size of a block. Larger blocks have less memory overhead, but take longer to copy. */
     static final int MOST = 128;
 
     static final Points NONE = new Points(new long[0], new double[0]);
@@ -26,7 +26,7 @@ record Points(long[] times, double[] values) {
         return times[times.length - 1];
     }
 
-    /** Adds a point, or replaces the one of the same time. */
+    /** Returns a copy with a point added, or with the point of the same time replaced. */
     Points with(long time, double value) {
         int at = place(each -> each >= time);
         int rest = at < size() && times[at] == time ? at + 1 : at;
@@ -39,19 +39,19 @@ record Points(long[] times, double[] values) {
         return new Points(newTimes, newValues);
     }
 
-    /** The points from one place up to another, which is not included. */
+    /** Returns the points from index {@code from}, inclusive, to index {@code to}, exclusive. */
     Points part(int from, int to) {
         return from == 0 && to == size()
                 ? this
                 : new Points(Arrays.copyOfRange(times, from, to), Arrays.copyOfRange(values, from, to));
     }
 
-    /** The first point whose time is late enough; {@link #size} if none is. */
+    /** Returns the index of the first point whose time satisfies the predicate; {@link #size} if there is none. */
     int place(LongPredicate isLate) {
         return first(size(), each -> isLate.test(times[each]));
     }
 
-    /** Binary search: the first of this many places where something is true that is also true of all later ones. */
+    /** Finds by binary search the first index at which a predicate holds. It must hold for all later indexes too. */
     static int first(int places, IntPredicate isTrue) {
         int low = 0;
         int high = places;

@@ -5,15 +5,15 @@ import dev.huck.raft.api.CommandException;
 import java.time.Duration;
 
 /**
- * The arguments of {@code QUERY}.
+ * The parsed arguments of {@code QUERY}.
  *
- * @param from the first time
- * @param to the last time
- * @param count the most points to return
- * @param patience how long to wait if there is no point yet
+ * @param from the start of the time range, inclusive
+ * @param to the end of the time range, inclusive
+ * @param count the maximum number of points to return
+ * @param patience how long to block if the range has no point yet
  */
 record Query(String series, long from, long to, long count, Duration patience) {
-    /** A command that waits takes memory on every node. */
+    /** The timeout is limited because a blocked command takes memory on every node. */
     private static final long LONGEST_MILLIS = 60_000;
 
     static Query of(Command command) {

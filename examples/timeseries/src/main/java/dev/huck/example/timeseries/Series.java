@@ -16,9 +16,9 @@ import java.util.stream.DoubleStream;
 final class Series {
     static final long SECOND = 1_000_000_000L;
 
-    /** In order of time. None is empty. */
+    /** The blocks of points, in order of time. No block is empty. */
     private final List<Points> blocks;
-    /** 0: forever. */
+    /** How long points are kept, in nanoseconds; 0 means forever. */
     private long retention;
 
     Series() {
@@ -30,7 +30,7 @@ final class Series {
         this.retention = retention;
     }
 
-    /** Copies references, not points. */
+    /** Returns a copy that shares the immutable blocks. */
     Series copy() {
         return new Series(List.copyOf(blocks), retention);
     }
@@ -54,21 +54,21 @@ final class Series {
         }
     }
 
-    /** Sets how long points are kept. What has expired before does not come back. */
+    /** Sets how long points are kept. Points that have already expired do not reappear. */
     void retain(long nanos, ReadContext context) {
         removeExpired(context, Integer.MAX_VALUE);
         retention = nanos;
     }
 
     /**
-     * When a point expires. All points of a second expire together, as each time that has to be agreed upon takes an entry in
-     * the log.
+     * Returns when a point expires. All points of one second expire together, because each expiry time costs a log
+     * entry.
      */
     private long expiry(long time) {
         return retention == 0 ? Long.MAX_VALUE : ((time + retention) / SECOND + 1) * SECOND;
     }
 
-    /** When the next point expires; {@link Long#MAX_VALUE} for never. */
+    /** Returns when the next point expires; {@link Long#MAX_VALUE} for never. */
     long nextExpiry() {
         return blocks.isEmpty() ? Long.MAX_VALUE : expiry(blocks.get(0).first());
     }
@@ -76,8 +76,9 @@ final class Series {
     /**
      * Removes expired points, the oldest first.
      *
-     * @param most counted in points, not in blocks: a node that has restored a snapshot has other blocks
-     * @return how many
+     * @param most the maximum number of points to remove. It does not count blocks, because a node that has restored a
+     *     snapshot has different blocks
+     * @return the number of points removed
      */
     int removeExpired(ReadContext context, int most) {
         int removed = 0;
@@ -97,7 +98,9 @@ final class Series {
         return removed;
     }
 
-    /** The points of a period, in parts. Those that have expired are left out, even if no tick has removed them yet. */
+    /**
+     * Returns the points of a time range, in blocks. Expired points are omitted, even if no tick has removed them yet.
+     */
     List<Points> between(long from, long to, ReadContext context) {
         LongPredicate isShown = time -> time >= from && !context.isPast(expiry(time));
         LongPredicate isAfter = time -> time > to;
@@ -133,7 +136,7 @@ final class Series {
         return lines;
     }
 
-    /** Called on a {@link #copy}, while commands go on. */
+    /** Writes the series to a snapshot. Called on a {@link #copy}, while commands continue to run. */
     void writeTo(DataOutput out) throws IOException {
         out.writeLong(retention);
         out.writeInt(blocks.stream().mapToInt(Points::size).sum());
@@ -161,7 +164,7 @@ final class Series {
         return series;
     }
 
-    /** Refuses a snapshot that this program can't have written. */
+    /** Rejects a snapshot whose contents this program cannot have written. */
     static void check(boolean isSound) throws IOException {
         if (!isSound) {
             throw new IOException("the snapshot is damaged, or of another program");

@@ -20,12 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Keeps measurements: series of points, each with a time and a value. */
+/** A state machine that stores measurements as series of points, each with a time and a value. */
 public class TimeSeries implements Machine {
-    /** Clients' commands have to wait meanwhile. */
+    /** Limits the points that one tick removes, because client commands wait meanwhile. */
     private static final int MOST_A_TICK = 10_000;
 
-    /** Sorted, so that every node goes through it in the same order. */
+    /** Sorted by name, so that every node iterates over the series in the same order. */
     private final Map<String, Series> series = new TreeMap<>();
 
     private long nextTick = Long.MAX_VALUE;
@@ -57,11 +57,14 @@ public class TimeSeries implements Machine {
                     spec -> spec.help("Describes the points of a series, or of each.", "[series]"))
             .build();
 
-    /** What two of the commands need depends on their arguments. The table, which has one answer for each name, does the rest. */
+    /**
+     * Routes {@code WRITE} without a time and {@code QUERY} with {@code WAIT} itself, because their handling depends on
+     * the arguments. The command table dispatches all other commands by name.
+     */
     @Override
     public void command(Applier applier, Command command) {
         if (command.name().equals("write") && command.count() == 2) {
-            // The clock of the client's node, and now: the point may be committed much later.
+            // Take the time now, from the clock of the client's node, because the write may be committed much later.
             applier.prepare(() -> Command.of(
                     "write",
                     command.bytes(0),
@@ -164,7 +167,7 @@ public class TimeSeries implements Machine {
         nextTick = series.values().stream().mapToLong(Series::nextExpiry).min().orElse(Long.MAX_VALUE);
     }
 
-    /** Copies references to points, which no command changes. They are written while commands go on. */
+    /** Captures references to the immutable blocks, which are written later while commands continue to run. */
     @Override
     public Snapshot snapshot() {
         Map<String, Series> captured = new TreeMap<>();
@@ -193,7 +196,7 @@ public class TimeSeries implements Machine {
         return commands;
     }
 
-    /** Starts a node. */
+    /** Starts a node of the time series server. */
     public static void main(String[] arguments) {
         HuckServer.of("timeseries", TimeSeries::new).run(arguments);
     }

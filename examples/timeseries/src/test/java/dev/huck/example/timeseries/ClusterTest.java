@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real nodes, of which the leader dies. */
+/** Tests the time series server on a real cluster whose leader is killed. */
 @Tag("ci")
 class ClusterTest {
     private final CountDownLatch ticked = new CountDownLatch(2);
@@ -58,7 +58,7 @@ class ClusterTest {
         }
     }
 
-    /** The last entry that any node has applied, which covers all that was answered. */
+    /** Returns the highest index that any node has applied, which covers all acknowledged writes. */
     private long applied() {
         return IntStream.range(0, 3)
                 .mapToLong(number -> cluster.node(number).status().appliedIndex())
@@ -87,8 +87,8 @@ class ClusterTest {
         int killed = cluster.killLeader();
         write(random, 200);
         Node leader = cluster.node(cluster.leader());
-        // The log up to the first of two snapshots is deleted, so others can't have it from there, whichever node
-        // leads.
+        // Two snapshots delete the log up to the first of them, so lagging nodes must install a snapshot, whichever
+        // node leads.
         for (int i = 0; i < 2; i++) {
             long written = applied();
             for (Node node : List.of(cluster.node((killed + 1) % 3), cluster.node((killed + 2) % 3))) {
@@ -108,7 +108,7 @@ class ClusterTest {
             long index = applied();
             ReadOptions local = ReadOptions.at(Consistency.LOW).minIndex(index);
             for (Node node : List.of(cluster.node(0), cluster.node(1), cluster.node(2), joined)) {
-                await(node, status -> status.appliedIndex() >= index); // A read waits for that only briefly.
+                await(node, status -> status.appliedIndex() >= index); // A read with a minimum index waits only briefly, so wait here first.
                 assertEquals(expected, send(node, local, "query", "a", "-", "+"));
             }
             await(joined, status -> status.snapshotIndex() > 0);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Each command, on a node without a cluster. */
+/** Tests each time series command on a single node. */
 class CommandsTest {
     @TempDir
     Path folder;

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LineProtocolTest {
     private final LineProtocol protocol = new LineProtocol();
 
-    /** Has no socket. */
+    /** A connection without a socket, which records the answers. */
     private static final class Connection implements ByteConnection {
         private final LinkedBlockingQueue<String> answers = new LinkedBlockingQueue<>();
         private final Client client;
@@ -53,7 +53,7 @@ class LineProtocolTest {
 
         @Override
         public void setReading(boolean reading) {
-            // The test sends when it likes.
+            // The test controls when input arrives.
         }
 
         @Override
@@ -77,7 +77,7 @@ class LineProtocolTest {
         assertEquals(match, protocol.match(bytes(start)));
     }
 
-    /** However the network cuts them. */
+    /** The input is split at random positions, as the network may split it. */
     @Test
     void answersEachLineInOrder(@TempDir Path folder) throws Exception {
         String lines = "put a 1 10\nput a 2 20\r\nput a\nhello\n\nput a x 30\nput a 3 30\nput a 4";

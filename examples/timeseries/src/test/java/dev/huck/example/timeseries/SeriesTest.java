@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class SeriesTest {
     private static final long HOUR = 3_600 * Series.SECOND;
 
-    /** A state at some time. */
+    /** A read context with a fixed replicated time. */
     private record At(long nanos) implements ReadContext {
         @Override
         public long index() {
@@ -40,7 +40,7 @@ class SeriesTest {
         return bytes.toByteArray();
     }
 
-    /** Most points come in order, some late, and some twice. */
+    /** Most points arrive in order, some late, and some twice. */
     @Test
     void keepsWhatASortedMapKeeps() {
         for (int seed = 0; seed < 20; seed++) {
@@ -55,7 +55,7 @@ class SeriesTest {
                 series.write(time, i);
                 points.put(time, (double) i);
                 if (random.nextInt(50) == 0) {
-                    long second = now / Series.SECOND * Series.SECOND; // whole ones expire together
+                    long second = now / Series.SECOND * Series.SECOND; // all points of one second expire together
                     Map<Long, Double> expired = points.headMap(second - HOUR);
                     int most = random.nextInt(100);
                     int removed = Math.min(most, expired.size());

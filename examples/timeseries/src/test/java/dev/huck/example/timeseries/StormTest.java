@@ -8,12 +8,12 @@ import org.junit.jupiter.api.Test;
 
 @Tag("ci")
 class StormTest {
-    /** When simulated clusters begin. */
+    /** The time at which simulated clusters start. */
     private static final long START = 1_700_000_000 * Series.SECOND;
 
     private static Command command(RandomGenerator random) {
         String series = "s" + random.nextInt(3);
-        // Some are too old at once, and simulated clocks jump by up to an hour.
+        // Some points are already expired when written, and simulated clocks jump by up to an hour.
         long time = START + random.nextLong(-360, 360) * 10 * Series.SECOND;
         return switch (random.nextInt(8)) {
             case 0 -> Command.of("retain", series, random.nextInt(1_000));

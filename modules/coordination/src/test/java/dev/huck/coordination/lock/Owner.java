@@ -7,13 +7,16 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A program that uses locks as the manual says: it renews its session on one connection, and waits on the other. Sometimes it is paused
- * for longer than its lease, and at the end it may die.
+ * A client that uses locks as the manual recommends: it renews its session on one connection, and blocks on another. It
+ * sometimes pauses for longer than its lease, and may die at the end.
  */
 final class Owner implements StormProgram {
     private static final long SECOND = 1_000_000_000L;
     private static final long TTL = 8 * SECOND;
-    /** How long before the end of its lease it stops: what the manual says for this time to live. */
+    /**
+     * How long before its lease expires the client stops trusting the lock, as the manual recommends for this time to
+     * live.
+     */
     private static final long MARGIN = 2 * SECOND;
 
     private static final int CONTROL = 0;
@@ -28,16 +31,16 @@ final class Owner implements StormProgram {
 
     private String session;
     private boolean isOpen;
-    /** When the last renewal that was answered was sent. */
+    /** When the last acknowledged renewal was sent. */
     private long renewed;
 
     private long sent;
     private int request;
-    /** What it waits for. */
+    /** The acquire command that is outstanding or has been granted. */
     private @Nullable Command wanted;
 
     private long token;
-    /** Whether it is giving that back. */
+    /** Whether the client is releasing the lock. */
     private boolean gives;
 
     private long pausedUntil;
@@ -45,10 +48,10 @@ final class Owner implements StormProgram {
     private boolean isFinished;
 
     /**
-     * Creates one.
+     * Creates a client with a random session id.
      *
-     * @param clocksAreGood whether a lease lasts as long as it should
-     * @param dies whether it does so when all other faults are over
+     * @param clocksAreGood whether the clocks are accurate, so that a lease lasts for its full time to live
+     * @param dies whether the client dies without releasing its lock, after all other faults have ended
      */
     Owner(RandomGenerator random, Resource resource, boolean clocksAreGood, boolean dies) {
         this.random = random;
@@ -77,7 +80,7 @@ final class Owner implements StormProgram {
 
     private @Nullable Command control(long nanos) {
         Command held = token == 0 || gives ? null : wanted;
-        if (held != null && !held.is(2, "SHARED")) { // Also when it has been paused, and does not know for how long.
+        if (held != null && !held.is(2, "SHARED")) { // The client also writes after a pause, whose length it does not know.
             resource.write(held.string(1), token, session, clocksAreGood && nanos < renewed + TTL - MARGIN);
         }
         if (!finishes && random.nextInt(100) == 0) {
@@ -96,7 +99,10 @@ final class Owner implements StormProgram {
         return gives ? release() : null;
     }
 
-    /** Sent again if no answer came. From the first time on, the owner no longer has the lock. */
+    /**
+     * Returns the release command, which is repeated until it is answered. The client stops using the lock with the
+     * first attempt.
+     */
     private @Nullable Command release() {
         Command held = wanted;
         if (held == null) {
@@ -134,7 +140,7 @@ final class Owner implements StormProgram {
                 isFinished = finishes;
             }
         } else if (!isMine) {
-            return; // Of a session that is over.
+            return; // The reply belongs to an earlier session.
         } else if (answer != null && answer.startsWith("ENDED ")) {
             session = id();
             isOpen = false;
@@ -157,7 +163,7 @@ final class Owner implements StormProgram {
         }
     }
 
-    /** It asks again, with the same words. */
+    /** Does nothing, because the client sends the same command again. */
     @Override
     public void unanswered(int connection, Command command) {}
 

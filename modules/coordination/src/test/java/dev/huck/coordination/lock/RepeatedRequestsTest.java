@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.huck.coordination.lock.Log.Call;
 import org.junit.jupiter.api.Test;
 
-/** A session that asks for the same path more than once. */
+/** Tests a session that acquires the same path more than once. */
 class RepeatedRequestsTest {
     private final Log log = new Log(1, () -> {});
     private final String session = " SESSION " + log.ask("SESSION OPEN");

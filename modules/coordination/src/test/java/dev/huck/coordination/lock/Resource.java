@@ -3,16 +3,19 @@ package dev.huck.coordination.lock;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What locks protect, somewhere outside of the cluster: it refuses older tokens than it has seen. */
+/**
+ * An external resource that a lock protects. It refuses writes whose fencing token is older than the newest that it has
+ * seen.
+ */
 final class Resource {
-    /** By path. */
+    /** The newest token seen for each path. */
     private final Map<String, Long> newest = new HashMap<>();
-    /** By token. */
+    /** The session to which each token was granted. */
     private final Map<Long, String> holders = new HashMap<>();
 
     private int refused;
 
-    /** An owner was told that it has a token. */
+    /** Records that an owner was granted a token, and fails if another owner has the same token. */
     void granted(long token, String holder) {
         String other = holders.putIfAbsent(token, holder);
         if (other != null && !other.equals(holder)) {
@@ -21,9 +24,9 @@ final class Resource {
     }
 
     /**
-     * An owner writes, which is refused if its token is too old.
+     * Records an owner's write, which is refused if its token is stale.
      *
-     * @param isSure whether it has renewed its lease in time, as far as it knows
+     * @param isSure whether the owner has renewed its lease in time, so that its token must not be stale
      */
     void write(String path, long token, String holder, boolean isSure) {
         long last = newest.getOrDefault(path, 0L);
@@ -34,12 +37,12 @@ final class Resource {
         refused += token < last ? 1 : 0;
     }
 
-    /** How many tokens were given out. */
+    /** Returns the number of tokens that were granted. */
     int grants() {
         return holders.size();
     }
 
-    /** How many writes came too late. */
+    /** Returns the number of writes that were refused for a stale token. */
     int refused() {
         return refused;
     }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** What breaks simpler locks. The names say what goes wrong, the ends of the tests what must come of it. */
+/** Failure scenarios that break simpler distributed locks: outages, clock jumps, pauses and lost replies. */
 class ScenariosTest {
     private static final String ALICE = "aaaaaaaa-0000-4000-8000-000000000000";
     private static final String BOB = "bbbbbbbb-0000-4000-8000-000000000000";
@@ -98,7 +98,7 @@ class ScenariosTest {
         assertTrue(acquire(BOB, 1).isOpen());
         assertEquals("1", log.ask("LOCK RELEASE /job 1"));
         assertEquals("2", bob.answer);
-        assertTrue(acquire(ALICE, 7).answer.startsWith("OVER "), "a copy that was late on its way takes nothing");
+        assertTrue(acquire(ALICE, 7).answer.startsWith("OVER "), "a delayed duplicate acquires nothing");
     }
 
     @Test
@@ -112,7 +112,7 @@ class ScenariosTest {
         assertEquals("3", next.answer, "2 was for the client that has left");
     }
 
-    /** So their commands have sessions of their own, which are due at the same tick as the lock. */
+    /** These commands have implicit sessions, whose probes are due at the same tick at which the lock expires. */
     @Test
     void ownersWithoutASessionDieOneAfterTheOther() {
         Random random = new Random(1);
@@ -151,7 +151,7 @@ class ScenariosTest {
         acquire(ALICE, 1);
         log.pass(9.9);
         log.ask("SESSION RENEW " + ALICE);
-        log.pass(1); // Its ticks only let time pass: the state decides what has ended.
+        log.pass(1); // A leader's tick only advances the time. The state machine decides which leases have expired.
         assertTrue(log.part.holds("/job", 1));
     }
 
@@ -191,7 +191,7 @@ class ScenariosTest {
         open(ALICE, BOB);
         acquire(ALICE, 1);
         Call bob = acquire(BOB, 1);
-        log.leave(bob); // Its node has missed the entry, and says UNKNOWN.
+        log.leave(bob); // Bob's node missed the log entry with the grant, and replied UNKNOWN.
         log.ask("LOCK RELEASE /job 1");
         log.restore();
         assertEquals("2", acquire(BOB, 1).answer);

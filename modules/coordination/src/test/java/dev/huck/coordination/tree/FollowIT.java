@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code -Dhuck.changes=10000} for more of them. */
+/** Follows changes while leaders are killed. {@code -Dhuck.changes=10000} runs with more changes. */
 @Tag("long")
 class FollowIT {
     private static final int CHANGES = Integer.getInteger("huck.changes", 1_000);
@@ -29,7 +29,7 @@ class FollowIT {
     @TempDir
     Path folder;
 
-    /** Values by the number of the change that has stored them, as far as the writer knows. */
+    /** The values of the acknowledged writes, by change number. */
     private final Map<Long, String> written = new TreeMap<>();
 
     @Test
@@ -51,7 +51,7 @@ class FollowIT {
         }
     }
 
-    /** Until that many writes are confirmed. The outcome of others is unknown: they are not repeated. */
+    /** Writes until the given number of writes is acknowledged. Writes with an unknown outcome are not repeated. */
     private int write(ClusterProcesses cluster, int from, int goal) throws Exception {
         int value = from;
         while (written.size() < goal) {
@@ -71,7 +71,7 @@ class FollowIT {
         return value;
     }
 
-    /** Follows at one node after the other. Fails if a change is missing, or comes again. */
+    /** Follows the changes, switching between nodes. Fails if a change is missing or duplicated. */
     private static Map<Long, String> read(ClusterProcesses cluster) {
         Map<Long, String> read = new TreeMap<>();
         long last = 0;
@@ -90,7 +90,7 @@ class FollowIT {
                     read.put(++last, Frames.field(event, "value").asString());
                 }
             } catch (IOException killed) {
-                // At another node, from where it was.
+                // Resume on another node, from the same position.
             }
         }
         return read;

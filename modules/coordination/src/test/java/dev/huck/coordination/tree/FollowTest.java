@@ -24,7 +24,7 @@ class FollowTest {
         return new Wire(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)));
     }
 
-    /** Key and value of a change that has come by itself. */
+    /** Returns the key and value of the next pushed change. */
     private static String next(Wire wire) throws IOException {
         Result.Array change = (Result.Array) wire.receiveResult();
         assertEquals("change", change.elements().get(0).asString());
@@ -72,7 +72,9 @@ class FollowTest {
         }
     }
 
-    /** Otherwise the reader would wait until that many changes have happened, and miss all of them. */
+    /**
+     * Otherwise the client would wait until the cluster reaches that change number, and miss all changes until then.
+     */
     @Test
     void aNumberOfAnotherHistoryIsRefused() throws IOException {
         try (Wire wire = connect()) {

@@ -17,7 +17,7 @@ import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
 class FollowerTest {
-    /** It would read from the first change on, and send its client all of them again. */
+    /** Otherwise the handler would read from the first change on, and send all changes to its client again. */
     @Test
     void aChangeThatComesBeforeItKnowsWhereToBeginDoesNotMakeItRead() {
         List<String> sent = new ArrayList<>();

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Blobs, queues and sets by the words of Haret's command line. */
+/** Tests the blob, queue and set commands, in the syntax of Haret's command line. */
 class NodeCommandsTest {
     @TempDir
     Path folder;
@@ -33,7 +33,7 @@ class NodeCommandsTest {
         return shell.ask(line);
     }
 
-    /** One after the other: a line, and what it returns. */
+    /** Sends commands and checks their replies; the arguments alternate between a command and its expected reply. */
     private void converse(String... lines) {
         for (int i = 0; i < lines.length; i += 2) {
             assertEquals(lines[i + 1], ask(lines[i]), lines[i]);
@@ -125,7 +125,7 @@ class NodeCommandsTest {
                 "ls /a AFTER /a/b/nothing", "[/a/d 0]");
     }
 
-    /** Otherwise a guard could take a new node for the one that it has seen. */
+    /** Otherwise a CAS guard could mistake a new node for the deleted node of the same name. */
     @Test
     void aNodeThatIsMadeAgainGoesOnFromItsLastVersion() {
         converse(

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a user may do whose rights end at /app. */
+/** Tests a user whose ACL rules allow only the paths under /app. */
 class RightsTest {
     @RegisterExtension
     static final TestCluster NODE = TestCluster.of(1, Coordinator::new);

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** {@code -Dhuck.nodes=1000000} for a million. */
+/** Measures the memory for each tree node. {@code -Dhuck.nodes=1000000} runs with a million nodes. */
 class TreeMemoryTest {
     private static final int NODES = Integer.getInteger("huck.nodes", 100_000);
 

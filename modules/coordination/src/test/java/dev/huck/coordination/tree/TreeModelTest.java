@@ -28,11 +28,11 @@ import java.util.TreeMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random changes to a tree, and to a map that has each path with its value. */
+/** Applies random changes both to a tree and to a model, which is a map from path to value, and compares the two. */
 class TreeModelTest {
     private static final int STEPS = 2_000;
 
-    /** What the map has for a path. */
+    /** The model's entry for one path. */
     private record Value(String kind, int number, long deadline) {}
 
     private record At(long nanos) implements ReadContext {
@@ -44,7 +44,7 @@ class TreeModelTest {
 
     private final Map<String, Value> model = new TreeMap<>();
     private final Tree tree = new Tree();
-    /** What a node contained when it had a version. */
+    /** The contents that each node had at each of its versions. */
     private final Map<String, String> contents = new HashMap<>();
 
     private long now = 1;
@@ -135,7 +135,10 @@ class TreeModelTest {
         assertEquals(model, found);
     }
 
-    /** Adds what is below a node, and returns it as text. The same version must always mean the same text. */
+    /**
+     * Collects the items of a subtree, and returns the subtree as text. The same version must always have the same
+     * text.
+     */
     private String look(String path, Node node, ReadContext context, Map<String, Value> found) {
         StringBuilder all = new StringBuilder();
         Item item = node.item();
@@ -169,7 +172,7 @@ class TreeModelTest {
         Tree restored = new Tree();
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(written));
         Dump.read(in, restored);
-        assertEquals(0, in.available(), "other parts follow");
+        assertEquals(0, in.available(), "the section must be read exactly, as other sections follow");
         assertArrayEquals(written, write(restored));
         assertEquals(tree.state().items(), restored.state().items());
         assertEquals(

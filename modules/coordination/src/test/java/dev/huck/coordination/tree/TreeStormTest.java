@@ -9,12 +9,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * On simulated clusters in which much goes wrong, every node has the same tree. {@code -Dhuck.storm.seeds=100}
- * runs more of them.
+ * Checks that every node has the same tree, on simulated clusters with injected faults. {@code -Dhuck.storm.seeds=100}
+ * runs more seeds.
  */
 @Tag("long")
 class TreeStormTest {
-    /** Letters stand for paths, 0 for a number. */
+    /** Command templates, in which A stands for a random path and 0 for a random number. */
     private static final List<String> COMMANDS = List.of(
             "create set A",
             "create queue A",

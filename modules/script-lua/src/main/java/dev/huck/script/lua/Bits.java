@@ -4,9 +4,12 @@ import java.util.Map;
 import java.util.function.IntBinaryOperator;
 import java.util.function.IntUnaryOperator;
 
-/** Operations on 32 bits, which Lua 5.1 has none of. The arguments are numbers. */
+/**
+ * The 32-bit operations of Redis's {@code bit} library, which Lua 5.1 lacks. The caller has checked that the arguments
+ * are numbers.
+ */
 final class Bits {
-    /** To which a number is added to round it to an integer, half to even. */
+    /** Adding this constant to a double rounds it to an integer, half to even. */
     private static final double ROUNDING = 0x1.8p52;
 
     static final Map<String, Calls.Function> FUNCTIONS = Map.ofEntries(
@@ -26,7 +29,7 @@ final class Bits {
     private Bits() {}
 
     private static int argument(Stack stack, int index) {
-        return (int) Double.doubleToLongBits(stack.number(index) + ROUNDING); // Every NaN is 0.
+        return (int) Double.doubleToLongBits(stack.number(index) + ROUNDING); // Every NaN converts to 0.
     }
 
     private static int reply(Stack stack, int value) {
@@ -48,7 +51,9 @@ final class Bits {
         };
     }
 
-    /** The second argument is the number of digits; if it is negative, they are capitals. */
+    /**
+     * Formats a number in hexadecimal. The second argument is the number of digits; a negative one selects upper case.
+     */
     private static int toHex(Stack stack) {
         int digits = stack.top() < 2 ? 8 : argument(stack, 2);
         int shown = (int) Math.min(8, Math.abs((long) digits));

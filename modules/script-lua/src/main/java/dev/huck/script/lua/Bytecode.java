@@ -6,15 +6,17 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 
-/** Reads what Lua has compiled, and writes it again with the changes of {@link Instructions}. */
+/**
+ * Reads the bytecode that Lua has compiled, and writes it out again with the instrumentation of {@link Instructions}.
+ */
 final class Bytecode {
     private static final int HEADER = 12;
-    /** Bytes of a compiled script. */
+    /** The maximum size of a compiled script. */
     private static final int LONGEST = 128 << 20;
-    /** Reading a constant of this many bytes is a part of a step. */
+    /** A string constant of up to this size is short enough that reading it costs no extra step. */
     private static final int SHORT = 50;
 
-    // The types of constants.
+    // The type tags of constants in Lua's bytecode.
     private static final byte BOOLEAN = 1;
     private static final byte NUMBER = 3;
     private static final byte STRING = 4;
@@ -31,15 +33,16 @@ final class Bytecode {
     }
 
     /**
-     * Changes what {@code lua_dump} has written of a {@link Source}. Returns a direct buffer.
+     * Instruments the output of {@code lua_dump} for a script that {@link Source} has prepared. Returns a direct
+     * buffer.
      *
-     * @throws Instructions.TooLarge if a function has no room for the changes
+     * @throws Instructions.TooLarge if an instrumented function would exceed a limit
      */
     static ByteBuffer prepare(ByteBuffer dump) {
         return prepare(dump, LONGEST);
     }
 
-    /** The same with another limit for the result, in bytes. */
+    /** Instruments the output of {@code lua_dump}, with the given limit on the size of the result in bytes. */
     static ByteBuffer prepare(ByteBuffer dump, int longest) {
         Bytecode code = new Bytecode(dump.order(ByteOrder.nativeOrder()), longest);
         code.copy(HEADER);
@@ -48,9 +51,9 @@ final class Bytecode {
     }
 
     private void function() {
-        copyString(); // where it comes from
-        copy(2 * Integer.BYTES); // its first and last line
-        room(1).put((byte) (in.get() + Helper.ALL.size())); // upvalues
+        copyString(); // the source name
+        copy(2 * Integer.BYTES); // the function's first and last line
+        room(1).put((byte) (in.get() + Helper.ALL.size())); // the number of upvalues
         int parameters = in.get(in.position()) & 0xff;
         int flags = in.get(in.position() + 1);
         copy(2);
@@ -78,7 +81,7 @@ final class Bytecode {
         names(changed);
     }
 
-    /** What errors are told with: lines, and the names of variables. */
+    /** Copies the debug information that error messages use: line numbers and variable names. */
     private void names(Instructions changed) {
         int lines = in.getInt();
         putInt(changed.place(lines));

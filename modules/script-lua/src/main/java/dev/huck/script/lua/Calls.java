@@ -18,12 +18,15 @@ import org.slf4j.LoggerFactory;
 import party.iroiro.luajava.JFunction;
 import party.iroiro.luajava.Lua;
 
-/** What Lua calls in Java: commands above all. Knows the script that is running. */
+/** The Java functions that the Lua sandbox calls, above all to run commands. Holds the state of the running script. */
 final class Calls {
     private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
     private static final int ERROR = -1;
 
-    /** How many steps a script may take. Commands count as many as Lua takes in the same time, roughly. */
+    /**
+     * The maximum number of steps of a script. A command is charged roughly as many steps as Lua would execute in the
+     * same time.
+     */
     static final long MOST = 100_000_000;
 
     private static final String COLLISIONS =
@@ -31,22 +34,28 @@ final class Calls {
                     + " use fewer of them at once;";
 
     private static final int COMMAND = 250;
-    /** This many count as one step. */
+    /** A command is charged one step for this many bytes of arguments. */
     private static final int BYTES = 50;
-    /** Once commands have cost this much, the sandbox looks at once: their replies take memory. */
+    /**
+     * When commands have cost this many steps since the last check, the sandbox checks its limits at once, because
+     * their replies take memory.
+     */
     private static final int LATE = 200_000;
 
     private static final int SEARCH = 30;
-    /** Bytes of a command or a reply. A script can pass the same long string thousands of times. */
+    /**
+     * The maximum size of a command or a reply. A limit is needed because a script can pass the same long string
+     * thousands of times.
+     */
     private static final int LONGEST = 512 << 20;
-    /** So many always fit. */
+    /** A command or reply of up to this size is allowed regardless of the heap size. */
     private static final int SHORT = 1 << 20;
 
-    /** The least level of {@code redis.log} that Redis shows by default. */
+    /** The lowest level of {@code redis.log} that Redis logs by default. */
     private static final int NOTICE = 2;
 
     private final Stack main;
-    /** Coroutines that have called; Lua keeps them until they are closed. */
+    /** The coroutines that have called into Java. Lua keeps them alive until they are closed. */
     private final Set<Lua> others = new LinkedHashSet<>();
 
     private final Collisions collisions = new Collisions();
@@ -54,9 +63,9 @@ final class Calls {
     private @Nullable Run run;
     private @Nullable Throwable failure;
     private boolean isResp3;
-    /** What the script's commands have cost so far. */
+    /** The steps that the script's commands have cost so far. */
     private long spent;
-    /** How much of that the sandbox knows of. */
+    /** The part of {@link #spent} that has been reported to the sandbox. */
     private long seen;
 
     private RandomNumbers random = new RandomNumbers(0);
@@ -65,7 +74,7 @@ final class Calls {
         this.main = main;
     }
 
-    /** Puts a table of functions on the stack. */
+    /** Pushes a table with all callbacks onto the Lua stack. */
     void push() {
         main.lua.lua_createtable(main.state, 0, 8);
         add("call", stack -> call(stack, false));
@@ -93,9 +102,9 @@ final class Calls {
         });
         add("say", stack -> {
             if (stack.number(1) >= NOTICE) {
-                LOG.info("a script says: {}", stack.text(2));
+                LOG.info("log message from a script: {}", stack.text(2));
             } else if (LOG.isDebugEnabled()) {
-                LOG.debug("a script says: {}", stack.text(2));
+                LOG.debug("log message from a script: {}", stack.text(2));
             }
             return 0;
         });
@@ -140,9 +149,9 @@ final class Calls {
         });
     }
 
-    /** What Lua can call. */
+    /** A Java function that Lua can call. */
     interface Function {
-        /** Returns how many results are on the stack, or {@link #ERROR}. */
+        /** Returns the number of results on the stack, or {@link #ERROR}. */
         int call(Stack stack);
     }
 
@@ -153,7 +162,10 @@ final class Calls {
         main.lua.lua_rawset(main.state, -3);
     }
 
-    /** Lua must not see what Java throws: a script could catch it and go on. */
+    /**
+     * Runs a callback and stores any exception. Lua must not see the exception, because a script could catch it and
+     * continue.
+     */
     private int guarded(Lua lua, Function function) {
         Stack stack = main.of(lua);
         if (stack != main) {
@@ -171,9 +183,9 @@ final class Calls {
     }
 
     /**
-     * Begins a script.
+     * Resets the state for a new script.
      *
-     * @param script null for a library that only says what it has
+     * @param script null when a library runs only to register its functions
      */
     void begin(@Nullable Run script) {
         run = script;
@@ -186,9 +198,9 @@ final class Calls {
     }
 
     /**
-     * Counts a script's keys and arguments, before Lua gets them.
+     * Charges the hash collisions among a script's keys and arguments, before they are passed to Lua.
      *
-     * @throws CommandException if they alone take too many steps
+     * @throws CommandException if the keys and arguments alone exceed the step limit
      */
     void admit(Run script) {
         script.keys().forEach(key -> collisions.made(key, 0, key.length));
@@ -205,18 +217,21 @@ final class Calls {
         others.clear();
     }
 
-    /** Why a script that has ended by itself must fail all the same, or null: it may have seen a reply that was left empty. */
+    /**
+     * Returns the reason why a script that ended normally must still fail, or null. Past the collision limit, the
+     * script may have seen a reply whose strings were left empty.
+     */
     @Nullable
     String overrun() {
         return collisions.steps() > MOST ? COLLISIONS : null;
     }
 
-    /** Whether the script wants, and returns, the types of the newer protocol. */
+    /** Whether the script has selected RESP3 for the replies that it receives and returns. */
     boolean isResp3() {
         return isResp3;
     }
 
-    /** Throws what a command has thrown, except for errors that belong to its reply. */
+    /** Rethrows the exception that a callback has stored. Error replies of commands are not stored. */
     void throwFailure() throws IOException {
         if (failure instanceof IOException e) {
             throw e;
@@ -224,7 +239,7 @@ final class Calls {
         throwUnchecked();
     }
 
-    /** The same where no command has run. */
+    /** Rethrows a stored unchecked exception, for callers that have run no command. */
     void throwUnchecked() {
         if (failure instanceof RuntimeException e) {
             throw e;
@@ -234,12 +249,12 @@ final class Calls {
     }
 
     /**
-     * Takes a command from the stack, and counts its cost.
+     * Pops a command from the stack, and charges its cost.
      *
-     * @throws CommandException if it is none, or the script may not go on
+     * @throws CommandException if the values are not a valid command, or the script has exceeded a limit
      */
     private Command takeCommand(Stack stack) {
-        spent += COMMAND; // also for one that is refused
+        spent += COMMAND; // a refused command is charged too
         int count = stack.top();
         if (count == 0) {
             throw new CommandException("ERR Please specify at least one argument for this redis lib call");
@@ -259,7 +274,7 @@ final class Calls {
             throw new CommandException("ERR the script's command is " + excess);
         }
         spent += length / BYTES;
-        // The sandbox stops it soon, but it must not go on with commands until then.
+        // The sandbox will stop the script soon, but it must not run further commands until then.
         if (spent > MOST || collisions.steps() > MOST) {
             throw new CommandException("ERR the script took too many steps");
         }
@@ -268,7 +283,7 @@ final class Calls {
         return command;
     }
 
-    /** Describes the limit that a command or a reply of this length exceeds; null if it fits. */
+    /** Describes the limit that a command or a reply of this length exceeds; null if it is within the limits. */
     private @Nullable String excess(long bytes) {
         long most = bytes <= SHORT || run == null ? LONGEST : Math.max(SHORT, Math.min(LONGEST, run.longest()));
         if (bytes <= most) {
@@ -318,7 +333,7 @@ final class Calls {
         return 1;
     }
 
-    /** If a limit is met, the script's next step fails. */
+    /** Makes the sandbox check its limits if a check is due. If a limit is exceeded, the script's next step fails. */
     private void lookIfDue(Stack stack) {
         if (spent - seen > LATE || collisions.steps() > MOST) {
             stack.apply("lookNow", 0);
@@ -349,15 +364,18 @@ final class Calls {
         };
     }
 
-    /** Makes a message a table, which is returned or thrown. */
+    /**
+     * Wraps a message in an error table, which is returned for {@code redis.pcall} and raised for {@code redis.call}.
+     */
     private int error(Stack stack, String message, boolean isProtected) {
         new CommandReply(stack, false, collisions).error(message);
         return isProtected ? 1 : ERROR;
     }
 
     /**
-     * Takes a text, a pattern, where to begin, the most matches, whether it is plain, the most steps, and whether to count its
-     * captures as made. Returns the steps and the matches.
+     * Estimates the cost of a string search. The Lua arguments are the text, the pattern, the start position, the
+     * maximum number of matches, whether the search is plain, the step limit, and whether the captures count as new
+     * strings. Returns the steps and the number of matches.
      */
     private int search(Stack stack) {
         Collisions counter = stack.lua.lua_toboolean(stack.state, 7) != 0 ? collisions : null;
@@ -393,7 +411,7 @@ final class Calls {
                     HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(stack.bytes(1))));
             return 1;
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException(e); // Every Java has it.
+            throw new IllegalStateException(e); // Every JVM provides SHA-1.
         }
     }
 }

@@ -7,11 +7,16 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Compiled scripts and libraries. Compiling takes far longer than most scripts do. */
+/**
+ * Compiles scripts and function libraries, and caches the results. Compiling takes far longer than running most
+ * scripts.
+ */
 final class Chunks {
-    /** How many are kept. */
     private static final int KEPT = 500;
-    /** Bytes of their sources. Their strings take memory, and slow down every script that makes one with the same hash. */
+    /**
+     * The maximum total size of the cached sources. Their string constants take memory, and slow down every script that
+     * creates a string with the same hash.
+     */
     private static final int KEPT_BYTES = 8 << 20;
 
     private record Chunk(int reference, int bytes) {}
@@ -21,16 +26,16 @@ final class Chunks {
     private final Stack stack;
     private final int adopt;
     private final int adoptLibrary;
-    /** By name. Those that are used come last. */
+    /** The compiled scripts by name, least recently used first. */
     private final Map<String, Chunk> chunks = new LinkedHashMap<>(16, 0.75f, true);
 
     private long bytes;
 
     /**
-     * Creates the object.
+     * Creates an empty cache.
      *
-     * @param adopt a reference to what gives a script its surroundings
-     * @param adoptLibrary the same for a library
+     * @param adopt a registry reference to the sandbox function that gives a script its environment
+     * @param adoptLibrary a registry reference to the sandbox function that gives a library its environment
      */
     Chunks(Stack stack, int adopt, int adoptLibrary) {
         this.stack = stack;
@@ -57,7 +62,7 @@ final class Chunks {
 
     private Chunk compile(Script script, String place, String failure, int adopter) {
         byte[] source = script.source();
-        if (source.length > 0 && source[0] == COMPILED) { // It could do anything.
+        if (source.length > 0 && source[0] == COMPILED) { // Precompiled bytecode could escape the sandbox.
             throw new CommandException(failure + place.substring(1) + ":1: compiled code is not accepted");
         }
         if (CompileCost.steps(source) > Calls.MOST) {

@@ -8,18 +8,19 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 
 /**
- * Counts the work for long strings with the same hash. Lua 5.1 hashes at most 32 bytes of a string, and compares a new one with
- * all that have its hash, in one step. So a million records that differ only in a number can take hours.
+ * Charges steps for long strings that have the same hash. Lua 5.1 hashes at most 32 bytes of a string, and compares a
+ * new string with all others of that hash in a single step. So a million records that differ only in a number could
+ * take hours.
  *
- * <p>Only a sample of the strings is remembered. It is chosen by their content, so all nodes have the same, and a string that is
- * made again does not count as another.
+ * <p>Only a sample of the strings is remembered. The sample is chosen by content, so it is the same on all nodes, and a
+ * string that is created again is not counted twice.
  */
 final class Collisions {
-    /** Lua hashes all bytes of a shorter string. */
+    /** Lua hashes all bytes of strings shorter than this. */
     static final int LONG = 32;
-    /** This many comparisons count as a step. */
+    /** This many string comparisons count as one step. */
     static final int COMPARISONS = 8;
-    /** This many bytes of a string count as one more comparison. */
+    /** Each block of this many bytes in a string counts as one more comparison. */
     private static final int BYTES = 256;
     /** One string in this many is remembered. */
     private static final int SAMPLE = 128;
@@ -27,13 +28,13 @@ final class Collisions {
     private final CRC32C checksum = new CRC32C();
 
     private Set<Long> sample = new HashSet<>();
-    /** About how many strings there are with a hash. */
+    /** The estimated number of strings for each hash. */
     private Map<Integer, Integer> counts = new HashMap<>();
 
     private int largest;
     private long steps;
 
-    /** What collisions.lua calls. */
+    /** Returns the callbacks that collisions.lua uses. */
     Map<String, Calls.Function> functions() {
         return Map.of(
                 "made",
@@ -64,7 +65,7 @@ final class Collisions {
                 });
     }
 
-    /** Starts again, for another script. */
+    /** Resets the counts for a new script. */
     void reset() {
         forget();
         steps = 0;
@@ -74,14 +75,14 @@ final class Collisions {
         return steps;
     }
 
-    /** Lua has made a string, or is about to. */
+    /** Charges the comparisons for a string that Lua has created or is about to create. */
     void made(byte[] bytes, int offset, int length) {
         if (length >= LONG) {
             made(ByteBuffer.wrap(bytes).slice(offset, length));
         }
     }
 
-    /** The same for all of a buffer, whose position is 0. */
+    /** Charges the comparisons for a new string that fills a buffer whose position is 0. */
     void made(ByteBuffer text) {
         if (text.limit() >= LONG) {
             int hash = hash(text);
@@ -90,12 +91,12 @@ final class Collisions {
         }
     }
 
-    /** Returns whether the string is in the sample. */
+    /** Adds a string to the sample if its checksum selects it, and returns whether it was selected. */
     private boolean remember(ByteBuffer text, int hash) {
         checksum.reset();
         checksum.update(text);
         long content = checksum.getValue();
-        // Checksums of similar strings form a pattern, which the product breaks up.
+        // Checksums of similar strings form a pattern, which the multiplication breaks up.
         boolean isChosen = ((content * 0x9e3779b97f4a7c15L) >>> 48) % SAMPLE == 0;
         if (isChosen && sample.add(((long) hash << 32) | content)) {
             largest = Math.max(largest, counts.merge(hash, SAMPLE, Integer::sum));
@@ -111,7 +112,7 @@ final class Collisions {
         }
     }
 
-    /** A hash of what Lua looks at: the length, the last byte, and those at even distances before it. */
+    /** Hashes the same input as Lua does: the length, the last byte, and evenly spaced bytes before it. */
     private static int hash(ByteBuffer text) {
         int length = text.limit();
         int distance = length / LONG + 1;

@@ -4,9 +4,9 @@ import dev.huck.raft.api.Reply;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Makes the reply to a script's command a value on Lua's stack. */
+/** Converts the reply to a script's command into a value on the Lua stack. */
 final class CommandReply implements Reply {
-    /** What is being built, outermost first. */
+    /** The kinds of aggregate reply that can be under construction. */
     private enum Kind {
         ARRAY,
         SET,
@@ -20,7 +20,10 @@ final class CommandReply implements Reply {
     private final Collisions collisions;
 
     private Kind[] kinds = new Kind[8];
-    /** For each, how many values are still to come, and have come. */
+    /**
+     * For each open aggregate, outermost first, the number of values still expected; {@code done} has the number
+     * received.
+     */
     private int[] left = new int[8];
 
     private int[] done = new int[8];
@@ -30,9 +33,9 @@ final class CommandReply implements Reply {
     private long cost;
 
     /**
-     * Creates the object.
+     * Creates a converter for one reply.
      *
-     * @param isResp3 whether the script wants the types of the newer protocol
+     * @param isResp3 whether the script has selected RESP3 types
      */
     CommandReply(Stack stack, boolean isResp3, Collisions collisions) {
         this.stack = stack;
@@ -40,7 +43,7 @@ final class CommandReply implements Reply {
         this.collisions = collisions;
     }
 
-    /** In steps of a script. */
+    /** Returns the cost of the reply, in script steps. */
     long cost() {
         return cost;
     }
@@ -50,7 +53,7 @@ final class CommandReply implements Reply {
         return isError;
     }
 
-    /** Whether a string is missing, as Lua's stack had no room to make it. */
+    /** Whether a string is missing from the reply, because Lua's call stack was too deep to create it. */
     boolean isIncomplete() {
         return isIncomplete;
     }
@@ -72,7 +75,7 @@ final class CommandReply implements Reply {
         done[depth++] = 0;
     }
 
-    /** A table is on top, with everything that belongs there. */
+    /** Finishes the aggregate whose completed table is on top of the stack. */
     private void close(Kind kind) {
         if (kind != Kind.ARRAY) {
             stack.lua.lua_createtable(stack.state, 0, 1);
@@ -84,7 +87,7 @@ final class CommandReply implements Reply {
         add();
     }
 
-    /** A value is on top. */
+    /** Adds the value on top of the stack to the enclosing aggregate, if there is one. */
     private void add() {
         cost += VALUE;
         if (depth == 0) {
@@ -103,7 +106,7 @@ final class CommandReply implements Reply {
                 if (done[here] % 2 != 0) {
                     makeKey();
                 } else if (stack.type(-1) == Stack.NIL) {
-                    stack.lua.lua_pop(stack.state, 2); // It would leave an entry without a value: see pinned.lua.
+                    stack.lua.lua_pop(stack.state, 2); // Storing nil would leave a table entry without a value: see pinned.lua.
                 } else {
                     stack.lua.lua_rawset(stack.state, -3);
                 }
@@ -115,7 +118,9 @@ final class CommandReply implements Reply {
         }
     }
 
-    /** Nil can't be one, and a table needs its handle. */
+    /**
+     * Makes the value on top of the stack usable as a key: nil becomes false, and a table is replaced by its handle.
+     */
     private void makeKey() {
         if (stack.type(-1) == Stack.NIL) {
             stack.lua.lua_pop(stack.state, 1);
@@ -153,7 +158,7 @@ final class CommandReply implements Reply {
     @Override
     public void bulk(byte[] bytes, int offset, int length) {
         collisions.made(bytes, offset, length);
-        // Beyond the limit, the script ends before it can see this reply.
+        // Past the step limit the string is left empty, as the script is stopped before it can use this reply.
         isIncomplete |= !stack.push(bytes, offset, collisions.steps() > Calls.MOST ? 0 : length);
         cost += length / 50;
         add();

@@ -5,9 +5,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-/** Counts those parts of compiling whose time grows with the square of a script's length. */
+/** Estimates, in steps, the parts of compiling a script whose time grows with the square of the script's length. */
 final class CompileCost {
-    /** Lua's compiler keeps the jumps of these in lists, and goes through a list to add one. */
+    /** Lua's compiler keeps the jumps for these keywords in linked lists, and traverses a list to append to it. */
     private static final Set<String> JUMPS = Set.of("and", "or", "elseif", "break");
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\(?:\\d{1,2}(?=\\d))?(.)", Pattern.DOTALL);
@@ -32,7 +32,7 @@ final class CompileCost {
         return collisions.steps() + jumps * jumps / 2 / Collisions.COMPARISONS;
     }
 
-    /** The string that a name or a literal stands for, but with the last character of each escape in place of its byte. */
+    /** Returns the string that a name or literal denotes, approximating each escape sequence by its last character. */
     private static String content(String token) {
         char first = token.charAt(0);
         if (first == '"' || first == '\'') {

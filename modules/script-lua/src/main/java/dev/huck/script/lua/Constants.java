@@ -7,18 +7,18 @@ import java.util.Arrays;
 import party.iroiro.luajava.LuaNatives;
 
 /**
- * Brings any bytes into Lua. JNI passes text alone, which ends at a zero byte; so this makes a compiled function that returns a
- * constant.
+ * Pushes arbitrary bytes as a Lua string. JNI passes only text that ends at a zero byte, so this class builds and runs
+ * a compiled function that returns the bytes as a constant.
  */
 final class Constants {
-    /** Stands for the constant in the pattern. */
+    /** The string constant in the template, which the real bytes replace. */
     private static final String MARK = "huck";
 
     private final byte[] before;
     private final byte[] after;
     private ByteBuffer code = ByteBuffer.allocateDirect(1 << 12).order(ByteOrder.nativeOrder());
 
-    /** Compiles the pattern. */
+    /** Compiles the template function. */
     Constants(LuaNatives lua, long state) {
         if (lua.luaL_loadstring(state, "return '" + MARK + "'") != 0) {
             throw new IllegalStateException("Lua can't compile");
@@ -27,7 +27,7 @@ final class Constants {
         lua.lua_pop(state, 1);
         byte[] pattern = new byte[dump.remaining()];
         dump.get(pattern);
-        // The first text is the name of the source, so this looks for the last.
+        // The first occurrence is in the source name, so search for the last occurrence.
         byte[] mark = MARK.getBytes(StandardCharsets.US_ASCII);
         int at = pattern.length - mark.length;
         while (!Arrays.equals(pattern, at, at + mark.length, mark, 0, mark.length)) {
@@ -37,7 +37,10 @@ final class Constants {
         after = Arrays.copyOfRange(pattern, at + mark.length, pattern.length);
     }
 
-    /** Returns false, and pushes an error instead, if calls are nested too deep for one more. */
+    /**
+     * Pushes the bytes as a string. Returns false, and pushes an error instead, if calls are nested too deeply for
+     * another call.
+     */
     boolean push(Stack stack, byte[] bytes, int offset, int length) {
         int size = before.length + Long.BYTES + length + after.length;
         if (code.capacity() < size) {

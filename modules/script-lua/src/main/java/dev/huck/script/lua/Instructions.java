@@ -3,9 +3,15 @@ package dev.huck.script.lua;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The instructions of one function, changed so that they ask the sandbox wherever Lua alone would differ or know no limit. */
+/**
+ * Instruments the bytecode of one Lua function, so that it calls the sandbox wherever plain Lua would be
+ * nondeterministic or do unbounded work.
+ */
 final class Instructions {
-    /** What the sandbox provides under these names. They are the first upvalues of every function, where no script can name them. */
+    /**
+     * The helpers that the sandbox provides under these names. They are the first upvalues of every function, so no
+     * script can refer to them.
+     */
     enum Helper {
         TYPE,
         METATABLE,
@@ -28,14 +34,17 @@ final class Instructions {
         static final List<Helper> ALL = List.of(values());
     }
 
-    /** What matters here about a constant. */
+    /** The kinds of constant that the instrumentation distinguishes. */
     enum Constant {
         NIL,
         LONG_STRING,
         OTHER
     }
 
-    /** A function would exceed a limit. For one of Lua, the message is the one that Lua has. */
+    /**
+     * Thrown if an instrumented function would exceed a limit. For a limit of Lua itself, the message is the same as
+     * Lua's.
+     */
     static final class TooLarge extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -44,17 +53,20 @@ final class Instructions {
         }
     }
 
-    /** Of more strings at once, each is looked at before: none of them is very long, but together they may be. */
+    /**
+     * When more strings than this are concatenated, each is charged beforehand, because together they may be very long
+     * even if none is.
+     */
     private static final int MANY = 8;
-    /** Up to this many steps for room are not worth counting. */
+    /** An allocation that costs up to this many steps is not charged. */
     private static final int FEW = 32;
 
-    /** As in limits.lua. An entry with a key takes as much room as three values. */
+    /** The same value as in limits.lua. A table entry with a key takes as much memory as three array values. */
     private static final int STEPS_A_VALUE = 4;
 
     private static final int REGISTERS_A_STEP = 4;
     private static final int MOST_REGISTERS = 250;
-    /** A script of a few megabytes could otherwise take all of the heap here. */
+    /** Without this limit, instrumenting a script of a few megabytes could exhaust the heap. */
     private static final int MOST_INSTRUCTIONS = 2_000_000;
 
     private static final int MOVE = 0;
@@ -87,22 +99,22 @@ final class Instructions {
     private static final int CLOSURE = 36;
     private static final int VARARG = 37;
 
-    // The flags of a function with "...": the variable "arg" follows its parameters; and Lua fills that, as "..." is
+    // The flags of a vararg function: the variable "arg" follows its parameters; and Lua fills "arg" because "..." is
     // not used.
     private static final int HAS_ARG = 1;
     private static final int NEEDS_ARG = 4;
 
     private static final int OPERATION = 0x3f;
-    /** Operands from this one on are constants. */
+    /** Operands of at least this value refer to constants, and lower ones to registers. */
     private static final int CONSTANT = 256;
-    /** What stands for a jump to the next instruction. */
+    /** The encoded offset of a jump to the next instruction. */
     private static final int NOWHERE = (1 << 17) - 1;
 
     private final List<Integer> code = new ArrayList<>();
     private final List<Integer> numbers = new ArrayList<>();
     private final int[] places;
     private final Constant[] constants;
-    /** The first register that the function itself does not use. */
+    /** The first register that the original function does not use. */
     private final int spare;
 
     private int registers;
@@ -130,7 +142,7 @@ final class Instructions {
             }
             if (operation == JUMP || operation == FOR_LOOP || operation == FOR_BEGIN) {
                 jumps.add(i);
-            } else if (operation == SET_LIST && c(original[i]) == 0) { // A number follows, not an instruction.
+            } else if (operation == SET_LIST && c(original[i]) == 0) { // The next word is a number, not an instruction.
                 places[++i] = code.size();
                 code.add(original[i]);
             }
@@ -148,7 +160,7 @@ final class Instructions {
         return code;
     }
 
-    /** The constants that follow the function's own. */
+    /** Returns the number constants to append to the function's own constants. */
     List<Integer> numbers() {
         return numbers;
     }
@@ -157,19 +169,19 @@ final class Instructions {
         return registers;
     }
 
-    /** Where one of the original instructions begins now; or the end. */
+    /** Returns the new position of an original instruction, or of the end of the code. */
     int place(int original) {
         return places[original];
     }
 
     private void change(int instruction) {
         switch (instruction & OPERATION) {
-            // Lua would forget the caller, and errors would not say where in the script they happened.
+            // A tail call drops the caller's frame, so errors would not name their line in the script.
             case TAIL_CALL -> code.add((instruction & ~OPERATION) | CALL);
             case GET_UPVALUE, SET_UPVALUE -> code.add(instruction + (Helper.ALL.size() << 23));
             case CLOSURE -> {
                 code.add(instruction);
-                Helper.ALL.forEach(helper -> load(0, helper)); // These only say where its upvalues come from.
+                Helper.ALL.forEach(helper -> load(0, helper)); // These pseudo-instructions only name the sources of the closure's upvalues.
             }
             case GET_TABLE -> get(instruction);
             case SET_TABLE -> set(instruction);
@@ -188,7 +200,7 @@ final class Instructions {
                 code.add(instruction);
             }
             case VARARG -> {
-                if (b(instruction) == 0) { // all of them
+                if (b(instruction) == 0) { // all varargs are copied
                     spendOnVarargs();
                 }
                 code.add(instruction);
@@ -201,7 +213,10 @@ final class Instructions {
         return jump + 1 + (code[jump] >>> 14) - NOWHERE;
     }
 
-    /** Such a loop begins with a jump to its end, from where another leads back to the instruction after the first. */
+    /**
+     * Whether an instruction starts a generic for loop. Such a loop begins with a jump to its end, where another jump
+     * leads back to the body.
+     */
     private static boolean beginsForEach(int[] code, int at) {
         if ((code[at] & OPERATION) != JUMP) {
             return false;
@@ -215,7 +230,7 @@ final class Instructions {
         add(MOVE, loop, spare, 0);
     }
 
-    /** Fills the variable that {@link Source} has put in. */
+    /** Stores the varargs in the hidden variable that {@link Source} has declared. */
     private void keepVarargs(int parameters, int flags) {
         if ((flags & NEEDS_ARG) != 0) {
             call(Helper.COPY, parameters);
@@ -234,7 +249,7 @@ final class Instructions {
         add(CALL, spare, 0, 1);
     }
 
-    /** A key that has a handle is looked up by the sandbox. */
+    /** Instruments a table read, so that the sandbox looks up any key that has a handle. */
     private void get(int instruction) {
         if (c(instruction) >= CONSTANT) {
             code.add(instruction);
@@ -248,7 +263,10 @@ final class Instructions {
         });
     }
 
-    /** A key that needs a handle is stored by the sandbox, which also counts what is removed, and pins strings. */
+    /**
+     * Instruments a table write, so that the sandbox stores keys that need a handle, counts removed entries and pins
+     * string keys.
+     */
     private void set(int instruction) {
         int value = c(instruction);
         if (value < CONSTANT) {
@@ -273,7 +291,7 @@ final class Instructions {
         code.add(instruction);
     }
 
-    /** Lua takes a string for a number, however long it is. */
+    /** Charges for string operands of arithmetic, because Lua converts a string of any length to a number. */
     private void withNumbers(int instruction, int... operands) {
         spendOnStrings(operands);
         code.add(instruction);
@@ -287,7 +305,10 @@ final class Instructions {
         }
     }
 
-    /** Equality needs nothing, as Lua keeps each string once. */
+    /**
+     * Charges for comparing long strings with {@code <} and {@code <=}. Equality costs nothing extra, because Lua
+     * interns all strings.
+     */
     private void compare(int instruction) {
         if (mayBeLong(b(instruction)) && mayBeLong(c(instruction))) {
             unlessNumber(b(instruction), () -> call(Helper.COMPARED, b(instruction), c(instruction)));
@@ -299,14 +320,20 @@ final class Instructions {
         return operand < CONSTANT || constants[operand - CONSTANT] == Constant.LONG_STRING;
     }
 
-    /** Strings have a metatable and numbers have none, which takes the fewest steps to find out. */
+    /**
+     * Emits code that runs only if the operand has a metatable. Strings have one and numbers do not, which is the
+     * cheapest way to tell them apart.
+     */
     private void unlessNumber(int operand, Runnable then) {
         call(Helper.METATABLE, operand);
         add(TEST, spare, 0, 0);
         skippable(then);
     }
 
-    /** They come in pairs: the power that {@link Source} has put in, which only passes the second operand on, and the script's own. */
+    /**
+     * Instruments {@code ^} and {@code %}. These instructions come in pairs: first the dummy power that {@link Source}
+     * has inserted, which only passes on the second operand, then the script's own operation.
+     */
     private void arithmetic(int instruction) {
         isAddition = !isAddition;
         if (!isAddition) {
@@ -318,16 +345,19 @@ final class Instructions {
         }
     }
 
-    /** A few of these could fill all memory before Lua's hook is called again, so long results are counted at once. */
+    /**
+     * Instruments a concatenation. Long results are charged at once, because a few concatenations could fill all memory
+     * before Lua's hook runs again.
+     */
     private void join(int instruction) {
         for (int i = b(instruction); i <= c(instruction); i++) {
             int operand = i;
             add(EQUAL, 1, operand, operand);
-            skippable(() -> load(operand, Helper.NAN)); // Its text would depend on the system.
+            skippable(() -> load(operand, Helper.NAN)); // The text of NaN would depend on the platform.
             if (c(instruction) - b(instruction) >= MANY) {
                 call(Helper.JOINED, operand);
             } else if (c(instruction) - b(instruction) > 1 && operand > b(instruction)) {
-                call(Helper.READ, operand); // Lua joins from the right, and may fail before there is a result to count.
+                call(Helper.READ, operand); // Lua concatenates from the right, and may fail before there is a result to charge.
             }
         }
         code.add(instruction);
@@ -340,7 +370,9 @@ final class Instructions {
         }
     }
 
-    /** Does one thing if the first spare register is true, and else what the script says. */
+    /**
+     * Emits code that runs {@code then} if the first spare register is true, and the original instruction otherwise.
+     */
     private void ifSpareElse(int instruction, Runnable then) {
         add(TEST, spare, 0, 0);
         skippable(() -> {
@@ -354,7 +386,7 @@ final class Instructions {
         code.add(JUMP + ((NOWHERE + 1) << 14));
     }
 
-    /** Adds a jump, which the instruction before it decides on, over some more. */
+    /** Emits the given instructions behind a jump that skips them, depending on the preceding test instruction. */
     private void skippable(Runnable instructions) {
         int jump = code.size();
         code.add(JUMP);
@@ -370,7 +402,7 @@ final class Instructions {
         code.set(jump, (code.get(jump) & 0x3fff) + ((distance + NOWHERE) << 14));
     }
 
-    /** Leaves the result in the first spare register. */
+    /** Emits a call of a sandbox helper, which leaves its result in the first spare register. */
     private void call(Helper helper, int... operands) {
         load(spare(0), helper);
         for (int i = 0; i < operands.length; i++) {
@@ -398,7 +430,7 @@ final class Instructions {
         return spare + which;
     }
 
-    /** The operand for a number. */
+    /** Returns the operand that refers to a number constant, and adds the constant if needed. */
     private int number(int value) {
         if (!numbers.contains(value)) {
             numbers.add(value);
@@ -410,7 +442,7 @@ final class Instructions {
         code.add(operation + (a << 6) + (c << 14) + (b << 23));
     }
 
-    /** The size of a new table is written with an exponent and three bits. */
+    /** Decodes the size of a new table, which Lua encodes as an exponent and a mantissa of three bits. */
     private static int size(int operand) {
         return operand < 8 ? operand : (8 + (operand & 7)) << ((operand >> 3) - 1);
     }

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 import party.iroiro.luajava.AbstractLua;
 import party.iroiro.luajava.LuaNatives;
 
-/** One Lua with its sandbox. */
+/** One Lua state with the sandbox loaded into it, which runs scripts and library functions. */
 final class Interpreter {
-    /** Each uses those before it. */
+    /** The Lua files of the sandbox in load order; each may use the files before it. */
     private static final List<String> PARTS = List.of(
             "limits",
             "collisions",
@@ -44,7 +44,7 @@ final class Interpreter {
     private final Calls calls;
     private final Chunks chunks;
 
-    /** References to functions of the sandbox. */
+    /** Registry references to functions of the sandbox. */
     private final int run;
 
     private final int call;
@@ -54,7 +54,7 @@ final class Interpreter {
 
     private boolean isClosed;
 
-    /** Takes over a new Lua. */
+    /** Takes ownership of a new Lua state, and loads the sandbox into it. */
     Interpreter(AbstractLua main) {
         this.main = main;
         this.lua = main.getLuaNatives();
@@ -81,7 +81,10 @@ final class Interpreter {
         chunks = new Chunks(stack, function(sandbox, "adopt"), function(sandbox, "adoptLibrary"));
     }
 
-    /** Runs a part of the sandbox. All have one name, by which the sandbox knows errors that it has to move to the script. */
+    /**
+     * Loads and runs one file of the sandbox. All files share one chunk name, by which the sandbox recognizes errors
+     * that it must attribute to the script.
+     */
     private void load(String part, int argument) {
         try (InputStream in = Interpreter.class.getResourceAsStream(part + ".lua")) {
             if (in == null) {
@@ -127,7 +130,7 @@ final class Interpreter {
     }
 
     private interface Start {
-        /** Puts a function of the sandbox on the stack, and returns how many arguments for it. */
+        /** Pushes a sandbox function and its first arguments, and returns the number of those arguments. */
         int push();
     }
 
@@ -154,7 +157,7 @@ final class Interpreter {
         }
     }
 
-    /** Cleans up after a script that has met a limit. Returns which. */
+    /** Cleans up after a script that has exceeded a limit, and returns the limit's message. */
     private String stopped() {
         String reason = stack.text(-1);
         stack.get(sethook);
@@ -172,7 +175,7 @@ final class Interpreter {
         }
     }
 
-    /** The message of the error on top, and where it happened. */
+    /** Returns the message of the error on top of the stack, with its location in the script. */
     private String error(String name) {
         String place = text("place");
         return message() + (place == null ? "" : " script: " + name + ", on " + place + ".");
@@ -226,7 +229,7 @@ final class Interpreter {
         return flags == null || flags.isEmpty() ? List.of() : List.of(flags.split(" "));
     }
 
-    /** Any thread, but after the last use. */
+    /** Frees the Lua state. May be called on any thread, but only after the last use. */
     synchronized void close() {
         if (!isClosed) {
             isClosed = true;

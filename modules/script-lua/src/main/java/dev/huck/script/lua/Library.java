@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
 import party.iroiro.luajava.lua51.Lua51;
 
 /**
- * Provides Lua's native library before luajava looks for it. That can't find it on a module path, and would load it from a
- * folder whose name other users of the computer know.
+ * Loads Lua's native library before luajava tries to. luajava cannot find the library on a module path, and would load
+ * it from a folder whose name other users of the computer can predict.
  */
 final class Library {
     private static boolean isLoaded;
 
     private Library() {}
 
-    /** Opens a new Lua. */
+    /** Opens a new Lua state, and loads the native library on the first call. */
     static synchronized Lua51 open() throws IOException {
         if (isLoaded) {
             return new Lua51();
@@ -27,7 +27,7 @@ final class Library {
         Os os = SharedLibraryLoader.os;
         try {
             load(name);
-            SharedLibraryLoader.os = Os.IOS; // There, a library is a part of the program: nothing is left to load.
+            SharedLibraryLoader.os = Os.IOS; // On iOS libraries are linked statically, so luajava skips its own loading.
             Lua51 lua = new Lua51();
             isLoaded = true;
             return lua;
@@ -47,7 +47,7 @@ final class Library {
     }
 
     private static void load(String name) throws IOException {
-        // Only this user may enter the folder.
+        // Only the current user can access this temporary folder.
         Path folder = Files.createTempDirectory("huck-lua");
         Path file = folder.resolve(name);
         try (InputStream in = Library.class.getResourceAsStream("/" + name)) {
@@ -62,7 +62,10 @@ final class Library {
         }
     }
 
-    /** What is loaded stays in memory. Only Windows refuses. */
+    /**
+     * Deletes a file whose library is already loaded into memory. Only Windows refuses that, so there it is deleted on
+     * exit.
+     */
     private static void delete(Path path) {
         try {
             Files.deleteIfExists(path);

@@ -6,14 +6,19 @@ import java.io.IOException;
 import java.lang.ref.Cleaner;
 import java.util.List;
 
-/** An interpreter that is closed at the latest when nobody has it any more: machines are dropped without a word. */
+/**
+ * The Lua script engine. Its interpreter is closed at the latest when the engine is garbage collected, because state
+ * machines are discarded without being closed.
+ */
 final class LuaEngine implements ScriptEngine {
     private static final Cleaner CLEANER = Cleaner.create();
 
     private final Interpreter interpreter;
     private final Cleaner.Cleanable closing;
 
-    /** Takes over an interpreter, which must not know this object. */
+    /**
+     * Takes ownership of an interpreter, which must hold no reference to this engine, or the cleaner would never run.
+     */
     LuaEngine(Interpreter interpreter) {
         this.interpreter = interpreter;
         this.closing = CLEANER.register(this, interpreter::close);

@@ -4,9 +4,9 @@ import dev.huck.raft.api.spi.ScriptEngine;
 import dev.huck.raft.api.spi.ScriptEngineProvider;
 import java.io.IOException;
 
-/** Opens Lua for a machine. */
+/** Opens a Lua script engine for a state machine. */
 public final class LuaEngineProvider implements ScriptEngineProvider {
-    /** Creates the provider. */
+    /** Called by {@link java.util.ServiceLoader}. */
     public LuaEngineProvider() {}
 
     @Override

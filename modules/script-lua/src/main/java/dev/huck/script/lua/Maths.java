@@ -6,9 +6,12 @@ import java.util.Map;
 import java.util.function.DoubleBinaryOperator;
 import java.util.function.DoubleUnaryOperator;
 
-/** The functions of {@code math} whose last bit C leaves to the system. Java defines every bit. The arguments are numbers. */
+/**
+ * The functions of Lua's {@code math} whose last bit depends on the platform's C library. Java's {@code StrictMath}
+ * defines every bit. The caller has checked that the arguments are numbers.
+ */
 final class Maths {
-    /** Enough to round to the nearest double afterwards. */
+    /** Enough digits to round to the nearest double afterwards. */
     private static final MathContext PRECISE = new MathContext(40);
 
     private static final int LARGEST_EXPONENT = 1_100;
@@ -20,7 +23,7 @@ final class Maths {
             Map.entry("atan2", binary(StrictMath::atan2)),
             Map.entry("cos", unary(StrictMath::cos)),
             Map.entry("cosh", unary(StrictMath::cosh)),
-            // That is how scripts get e, which StrictMath misses by a bit.
+            // Scripts obtain e as exp(1), for which StrictMath is off by one bit.
             Map.entry("exp", unary(value -> value == 1 ? Math.E : StrictMath.exp(value))),
             Map.entry("log", unary(StrictMath::log)),
             Map.entry("log10", unary(StrictMath::log10)),
@@ -32,10 +35,13 @@ final class Maths {
 
     private Maths() {}
 
-    /** With a whole exponent the result is the nearest double, as nearly always in Redis: StrictMath misses even 10 ^ -5. */
+    /**
+     * Computes a power. With an integer exponent the result is the nearest double, as it nearly always is in Redis;
+     * StrictMath is off even for 10 ^ -5.
+     */
     private static double power(double base, double exponent) {
         if (base == 1 || (base == -1 && Double.isInfinite(exponent))) {
-            return 1; // as C has it
+            return 1; // as C's pow defines it
         }
         double result = StrictMath.pow(base, exponent);
         boolean isExact =
@@ -60,7 +66,7 @@ final class Maths {
         return stack -> reply(stack, operator.applyAsDouble(stack.number(1), stack.number(2)));
     }
 
-    /** Java leaves the sign of what is not a number open, and Lua prints it. */
+    /** Pushes a result, with a fixed sign for NaN, because Java leaves that sign unspecified and Lua prints it. */
     private static int reply(Stack stack, double value) {
         stack.lua.lua_pushnumber(stack.state, Double.isNaN(value) ? Double.longBitsToDouble(-1L << 51) : value);
         return 1;

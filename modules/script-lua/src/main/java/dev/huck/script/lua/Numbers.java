@@ -4,17 +4,17 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 
-/** Numbers as C writes and converts them, on every processor alike. */
+/** Formats and converts numbers as C does, with the same result on every processor. */
 final class Numbers {
     private static final int DIGITS = 17;
-    /** Below it, an integer has at most 17 digits. */
+    /** An integer below this value has at most 17 digits. */
     private static final double LARGE = 1e17;
 
     private static final double TWO_TO_63 = 0x1p63;
 
     private Numbers() {}
 
-    /** As {@code %.17g} does. */
+    /** Formats a number as C's {@code %.17g} does. */
     static String text(double value) {
         if (Double.isNaN(value)) {
             return "-nan";
@@ -43,7 +43,7 @@ final class Numbers {
                 + Math.abs(exponent);
     }
 
-    /** As x86 does: what does not fit becomes the least number. */
+    /** Converts a double to a long as x86-64 does: a value out of range becomes {@code Long.MIN_VALUE}. */
     static long integer(double value) {
         return value > -TWO_TO_63 && value < TWO_TO_63 ? (long) value : Long.MIN_VALUE;
     }

@@ -1,6 +1,6 @@
 package dev.huck.script.lua;
 
-/** {@code math.random} as Redis has it on every system: the numbers of POSIX's {@code lrand48}. */
+/** The generator behind {@code math.random}: POSIX's {@code lrand48}, which Redis uses on every platform. */
 final class RandomNumbers {
     private static final long MULTIPLIER = 0x5DEECE66DL;
     private static final long INCREMENT = 0xB;
@@ -14,7 +14,7 @@ final class RandomNumbers {
         state = ((long) seed << 16 | FIRST) & MASK;
     }
 
-    /** From 0, and less than 1. */
+    /** Returns the next random number, from 0 inclusive to 1 exclusive. */
     double next() {
         state = (state * MULTIPLIER + INCREMENT) & MASK;
         return (double) ((state >>> 17) % LARGEST) / LARGEST;

@@ -3,9 +3,9 @@ package dev.huck.script.lua;
 import dev.huck.raft.api.Reply;
 import java.nio.charset.StandardCharsets;
 
-/** Replies what a script returns. Any value has a reply: what Redis has no type for is null. */
+/** Converts a script's return value into a reply. A value for which Redis has no type becomes null. */
 final class ScriptReply {
-    /** How deep tables may lie in each other. A table can contain itself. */
+    /** The maximum nesting depth of tables. A limit is needed because a table can contain itself. */
     private static final int DEEPEST = 1_000;
 
     private final Stack stack;
@@ -18,7 +18,7 @@ final class ScriptReply {
         this.isResp3 = isResp3;
     }
 
-    /** Replies the value on top and takes it off. */
+    /** Writes the value on top of the stack as a reply, and pops it. */
     void write() {
         write(0);
     }
@@ -67,7 +67,7 @@ final class ScriptReply {
             reply.map(entries());
             stack.lua.lua_pushnil(stack.state);
             while (stack.lua.lua_next(stack.state, -2) != 0) {
-                stack.lua.lua_pushvalue(stack.state, -2); // The key stays for the next one.
+                stack.lua.lua_pushvalue(stack.state, -2); // The original key stays on the stack for the next call of lua_next.
                 writeKey(depth);
                 write(depth);
             }
@@ -93,7 +93,7 @@ final class ScriptReply {
         }
     }
 
-    /** Up to the first nil. */
+    /** Writes a table as an array, up to its first nil. */
     private void array(int depth) {
         int size = 0;
         do {
@@ -113,7 +113,7 @@ final class ScriptReply {
         return isValue;
     }
 
-    /** Puts a field of the table on top there, if it is of this type. */
+    /** Pushes a field of the table on top of the stack if the field has the given type, and returns whether it has. */
     private boolean get(String name, int type) {
         stack.lua.luaJ_pushstring(stack.state, name);
         stack.lua.luaJ_rawget(stack.state, -2);
@@ -124,7 +124,7 @@ final class ScriptReply {
         return false;
     }
 
-    /** Replies a key, which may be a handle. */
+    /** Writes a table key; a handle is first replaced by the value that it stands for. */
     private void writeKey(int depth) {
         if (stack.type(-1) == Stack.POINTER) {
             stack.apply("original", 1);

@@ -4,23 +4,23 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tries a search before Lua does it, to count its work: Lua can't be interrupted in one, and a short pattern can take years. This
- * goes the same ways as Lua, but results and errors are left to Lua.
+ * Runs a string search in Java before Lua does, to count its work, because Lua cannot be interrupted during a search
+ * and a short pattern can take years. It backtracks exactly as Lua does, but results and errors still come from Lua.
  */
 final class Search {
-    /** This many looks at a character count as a step. */
+    /** This many character checks count as one step. */
     private static final int LOOKS = 4;
-    /** Bytes that are only compared go this many times faster. */
+    /** Plain byte comparisons are this many times faster than character checks. */
     private static final int AT_ONCE = 8;
 
     private static final int MOST_CAPTURES = 32;
     private static final int NONE = -1;
 
-    // In place of the length of a capture.
+    // Special values for the length of a capture: still open, or a position capture.
     private static final int OPEN = -1;
     private static final int POSITION = -2;
 
-    /** The work is too much, or Lua will refuse the pattern at this point. */
+    /** Aborts the search because it exceeds the work limit, or because Lua will reject the pattern at this point. */
     private static final class End extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -31,7 +31,7 @@ final class Search {
 
     private final ByteBuffer text;
     private final ByteBuffer pattern;
-    /** A zero byte ends a pattern. */
+    /** The length of the pattern, which ends at its first zero byte. */
     private final int patternEnd;
 
     private final long mostWork;
@@ -42,7 +42,10 @@ final class Search {
     private long work;
     private int matches;
 
-    /** Prepares a search with a limit on its steps, and with what counts the strings that its matches become, if they do. */
+    /**
+     * Prepares a search with a step limit. If the matches will become Lua strings, {@code collisions} is charged for
+     * them; otherwise it is null.
+     */
     Search(ByteBuffer text, ByteBuffer pattern, long mostSteps, @Nullable Collisions collisions) {
         this.text = text;
         this.pattern = pattern;
@@ -63,7 +66,10 @@ final class Search {
         return matches;
     }
 
-    /** Looks for the pattern as it stands. Places count as in Lua: from 1, or from the end if they are negative. */
+    /**
+     * Searches for the pattern as literal text. Positions count as in Lua: from 1, or from the end if they are
+     * negative.
+     */
     void plain(int from) {
         int length = pattern.limit();
         int first = index(from);
@@ -78,7 +84,7 @@ final class Search {
         work += (at - first) / AT_ONCE;
     }
 
-    /** Looks for successive matches, up to a given number. */
+    /** Searches for successive matches, up to the given number. */
     void matching(int from, int most) {
         boolean isAnchored = symbol(0) == '^';
         int at = index(from);
@@ -96,11 +102,14 @@ final class Search {
                 at = Math.max(end, at + 1);
             }
         } catch (End e) {
-            // The work so far is the answer.
+            // The work counted so far is the result.
         }
     }
 
-    /** Each capture becomes a string, or else the whole match. */
+    /**
+     * Charges for the strings that a match creates: one for each capture, or one for the whole match if there are no
+     * captures.
+     */
     private void countStrings(int from, int to) {
         for (int i = 0; i < captures; i++) {
             spend(Math.max(0, lengths[i]));
@@ -121,7 +130,7 @@ final class Search {
         return Math.max(0, Math.min(text.limit(), place < 0 ? text.limit() + place : place - 1));
     }
 
-    /** Where a match of the rest of the pattern ends that begins at a place in the text. */
+    /** Matches the rest of the pattern at a text position, and returns the end of the match or {@link #NONE}. */
     private int match(int at, int item) {
         while (at != NONE) {
             spend(1);
@@ -206,7 +215,7 @@ final class Search {
         return found;
     }
 
-    /** The same as an earlier capture. */
+    /** Matches a back-reference to an earlier capture. */
     private int again(int at, int capture) {
         require(capture >= 0 && capture < captures && lengths[capture] != OPEN);
         int length = lengths[capture];
@@ -230,7 +239,7 @@ final class Search {
         return depth == 0 ? at + 1 : NONE;
     }
 
-    /** The end of what stands for one character. */
+    /** Returns the end of the pattern item that matches one character. */
     private int endOfClass(int item) {
         int end = item + 1;
         if (symbol(item) == '%') {

@@ -3,14 +3,15 @@ package dev.huck.script.lua;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Keeps Lua's compiler from working out powers and remainders of constants, as its results depend on the processor. So
- * {@code a ^ b} becomes {@code a ^""^ b}, and {@code a % b} becomes {@code a %""^ b}. {@link Instructions} takes the addition out again.
+ * Rewrites a script so that Lua's compiler cannot fold powers and remainders of constants, whose results depend on the
+ * processor. {@code a ^ b} becomes {@code a ^""^ b}, and {@code a % b} becomes {@code a %""^ b}. {@link Instructions}
+ * removes the inserted operation again.
  *
- * <p>Also gives each function with {@code ...} a variable, in which {@link Instructions} keeps those values: only there can the
- * sandbox see how much memory they take.
+ * <p>Also declares a hidden variable in each vararg function. {@link Instructions} stores the varargs in it, so that
+ * the sandbox can see how much memory they take.
  */
 final class Source {
-    /** The second hides the first, so no script can change it. */
+    /** The second variable shadows the first, so no script can change the first. */
     private static final String VARARGS = " local __varargs__, __varargs__;";
 
     private Source() {}
@@ -18,7 +19,7 @@ final class Source {
     static byte[] prepare(byte[] source) {
         String text = new String(source, StandardCharsets.ISO_8859_1);
         StringBuilder changed = new StringBuilder(VARARGS);
-        boolean isHeading = false; // from "function" to the end of its parameters
+        boolean isHeading = false; // true from "function" to the end of its parameter list
         boolean hasVarargs = false;
         int at = 0;
         while (at < text.length()) {

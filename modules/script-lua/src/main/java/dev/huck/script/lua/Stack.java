@@ -7,13 +7,13 @@ import party.iroiro.luajava.Lua;
 import party.iroiro.luajava.LuaNatives;
 
 /**
- * Lua's stack, through which all values go. What Lua calls an error must not happen here, as nobody would catch it: so tables are
- * only read and written raw, and keys are never nil.
+ * Access to the Lua stack, through which all values pass. These methods must not raise a Lua error, because nothing
+ * would catch it; so tables are accessed only raw, and keys are never nil.
  */
 final class Stack {
     private static final int LONGEST_TEXT = 64 << 10;
 
-    // What lua_type returns.
+    // The type codes that lua_type returns.
     static final int NIL = 0;
     static final int BOOLEAN = 1;
     static final int POINTER = 2;
@@ -23,10 +23,10 @@ final class Stack {
     static final int FUNCTION = 6;
 
     final LuaNatives lua;
-    /** The Lua state: the main one, or a coroutine. */
+    /** The pointer to the Lua state: the main state or a coroutine. */
     final long state;
 
-    /** The name of the table that the parts of the sandbox share, among globals that scripts do not see. */
+    /** The name of the global table that the sandbox's files share. Scripts cannot see it. */
     static final String SANDBOX = "sandbox";
 
     private final Constants constants;
@@ -37,24 +37,24 @@ final class Stack {
         this.constants = constants;
     }
 
-    /** The same for the coroutine that has called. */
+    /** Returns the stack of the coroutine that has called into Java. */
     Stack of(Lua caller) {
         long pointer = caller.getPointer();
         return pointer == state ? this : new Stack(lua, pointer, constants);
     }
 
-    /** Makes room for more values than the 20 that always fit. */
+    /** Grows the stack for more values than the 20 that always fit. */
     boolean reserve(int more) {
         return lua.lua_checkstack(state, more) != 0;
     }
 
-    /** Compiles a text. Puts a function on the stack or, if this does not return 0, an error. */
+    /** Compiles source text. Pushes the function and returns 0, or pushes an error and returns its status. */
     int load(byte[] source, String name) {
         ByteBuffer buffer = ByteBuffer.allocateDirect(source.length).put(source);
         return lua.luaJ_loadbuffer(state, buffer, source.length, name);
     }
 
-    /** For what can't fail. */
+    /** Throws if a Lua call that should never fail has returned an error status. */
     void must(int status) {
         if (status != 0) {
             throw new IllegalStateException("Lua's sandbox: " + text(-1));
@@ -62,8 +62,8 @@ final class Stack {
     }
 
     /**
-     * Replaces the arguments on top with what a function of the sandbox returns. If the script meets a limit meanwhile, that is a
-     * message, and the script's next step fails.
+     * Calls a sandbox function with the arguments on top of the stack, and replaces them by its result. If the script
+     * exceeds a limit during the call, the result is an error message and the script's next step fails.
      */
     void apply(String function, int arguments) {
         lua.luaJ_getglobal(state, SANDBOX);
@@ -73,12 +73,12 @@ final class Stack {
         lua.lua_pcall(state, arguments, 1, 0);
     }
 
-    /** Takes a value off, and returns a reference to it. */
+    /** Pops a value, and returns a registry reference to it. */
     int keep() {
         return lua.luaL_ref(state, lua.getRegistryIndex());
     }
 
-    /** Puts a value there that was kept. */
+    /** Pushes the value of a registry reference. */
     void get(int reference) {
         lua.luaJ_rawgeti(state, lua.getRegistryIndex(), reference);
     }
@@ -103,7 +103,10 @@ final class Stack {
         return lua.lua_tonumber(state, index);
     }
 
-    /** Lua's own bytes of a string, valid while it is on the stack. A number there becomes a string. */
+    /**
+     * Returns a view of a Lua string's bytes, valid while the string is on the stack. A number at that index is
+     * converted to a string.
+     */
     ByteBuffer view(int index) {
         return (ByteBuffer) lua.luaJ_todirectbuffer(state, index);
     }
@@ -119,7 +122,7 @@ final class Stack {
         return bytes;
     }
 
-    /** A name or a message; the rest of a long one is left out. */
+    /** Returns a string as text for a name or a message, truncated to 64 KiB. */
     String text(int index) {
         return new String(bytes(index, LONGEST_TEXT), StandardCharsets.UTF_8);
     }
@@ -128,7 +131,7 @@ final class Stack {
         push(bytes, 0, bytes.length);
     }
 
-    /** Returns false if that has failed, as {@link Constants#push} does. */
+    /** Pushes bytes as a string. Returns false on failure, like {@link Constants#push}. */
     boolean push(byte[] bytes, int offset, int length) {
         if (!isPlain(bytes, offset, length)) {
             return constants.push(this, bytes, offset, length);
@@ -141,7 +144,7 @@ final class Stack {
         push(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Whether these are the same bytes in the form in which JNI passes text. */
+    /** Whether the bytes are non-zero ASCII, which JNI passes unchanged as text. */
     private static boolean isPlain(byte[] bytes, int offset, int length) {
         for (int i = offset; i < offset + length; i++) {
             if (bytes[i] <= 0) {
@@ -151,12 +154,15 @@ final class Stack {
         return true;
     }
 
-    /** A field of a table, if there is a table and it has a string there. The stack stays as it is. */
+    /**
+     * Returns a string field of a table; null if the value is not a table or the field is not a string. Leaves the
+     * stack unchanged.
+     */
     byte @Nullable [] field(int table, String name) {
         return field(table, name, Integer.MAX_VALUE);
     }
 
-    /** The same as {@link #text}. */
+    /** Returns a string field of a table as text, truncated as by {@link #text}. */
     @Nullable
     String textField(int table, String name) {
         byte[] text = field(table, name, LONGEST_TEXT);

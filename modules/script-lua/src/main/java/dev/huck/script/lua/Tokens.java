@@ -4,7 +4,7 @@ package dev.huck.script.lua;
 final class Tokens {
     private Tokens() {}
 
-    /** The end of the one that begins here. A string that is not closed ends with the text. */
+    /** Returns the end of the token that starts at the given index. An unterminated string ends with the text. */
     static int end(String text, int from) {
         return Math.min(expectedEnd(text, from), text.length());
     }
@@ -40,7 +40,7 @@ final class Tokens {
         return character == '_' || Character.isLetterOrDigit(character);
     }
 
-    /** The end of a text like {@code [==[ this ]==]}, or the same place if none begins there. */
+    /** Returns the end of a long bracket such as {@code [==[ this ]==]}, or {@code from} if none starts there. */
     private static int endOfBrackets(String text, int from) {
         if (!text.startsWith("[", from)) {
             return from;

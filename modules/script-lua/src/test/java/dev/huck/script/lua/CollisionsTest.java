@@ -13,11 +13,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Long strings with the same hash. Each script here would end by itself, so none can pass by taking its time. */
+/**
+ * Tests the step limit for long strings with the same hash. Each script here would terminate without the limit, so a
+ * test passes only if the collisions are charged.
+ */
 @Tag("long")
 class CollisionsTest extends WithEngine {
     private static final String REST = "local all, rest = {}, ('x'):rep(2000) ";
-    /** Makes one string of 15,000 records, without making any of them. */
+    /** Builds one string of 15,000 records, without creating a string for any single record. */
     private static final String TEXT = "local numbers = {} for i = 1, 15000 do numbers[i] = 1e6 + i end"
             + " local text = table.concat(numbers, rest .. ',') ";
 
@@ -76,7 +79,7 @@ class CollisionsTest extends WithEngine {
                 "for i = 1, 20000 do all[i] = rest .. (i % 10) end",
                 "for i = 1, 20000 do all[i] = rest:sub(-200) .. redis.sha1hex(i) end",
                 "TEXT text = text:gsub('[^,]+', '') for i = 1, 20000 do all[i] = 0 end",
-                // The collector takes these, so there are never many.
+                // The garbage collector frees these strings, so few exist at a time.
                 "for i = 1, 20000 do all[i] = #((1e6 + i) .. rest) for j = 1, 1000 do end end",
                 "TEXT for record in text:gmatch('[^,]+') do for j = 1, 1000 do end end for i = 1, 20000 do all[i] = 0 end"
             })

@@ -15,16 +15,18 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random scripts get the same results in the same number of steps on a node that has run all the others, and on one that has just
- * started. {@code -Dhuck.history.scripts} and {@code -Dhuck.history.seed} choose more, or others.
+ * Checks that random scripts give the same results in the same number of steps on an interpreter that has run all
+ * earlier scripts and on a new interpreter. {@code -Dhuck.history.scripts} and {@code -Dhuck.history.seed} set the
+ * number of scripts and the seed.
  */
 class HistoryTest extends WithEngine {
     private static final int SCRIPTS = Integer.getInteger("huck.history.scripts", 60);
     private static final long SEED = Long.getLong("huck.history.seed", 1);
 
     /**
-     * Calls functions of the sandbox with all kinds of values, among them whatever they have returned before. The numbers after
-     * {@code %} are filled in. It ends by counting until the next collection, which shows how many steps it has taken.
+     * A script template that calls sandbox functions with all kinds of values, including their earlier results. The
+     * script ends by counting loop iterations until the next garbage collection, which reveals how many steps it has
+     * taken.
      */
     private static final String SCRIPT =
             """
@@ -87,7 +89,10 @@ class HistoryTest extends WithEngine {
         assertTrue(ended > SCRIPTS / 2, "only " + ended + " scripts ran to their end");
     }
 
-    /** Much of the work is done where the stack is nearly full, so that the sandbox's own code fails halfway. */
+    /**
+     * Builds a random script. Much of its work runs on a nearly full stack, so that the sandbox's own code fails
+     * halfway.
+     */
     private static String script(RandomGenerator random) {
         List<String> parts = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -100,7 +105,7 @@ class HistoryTest extends WithEngine {
             String call = "pcall(" + part + ")";
             parts.add(random.nextInt(4) == 0 ? "coroutine.wrap(function() " + call + " end)()" : call);
         }
-        if (random.nextInt(3) == 0) { // without the collection, which tidies up
+        if (random.nextInt(3) == 0) { // return before the garbage collection, which would clean up
             parts.add(
                     (random.nextBoolean() ? "full()" : "") + " do return {'ended', depth, table.concat(log, ' ')} end");
         }

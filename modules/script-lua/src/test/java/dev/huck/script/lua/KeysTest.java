@@ -10,9 +10,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tables, functions and coroutines as keys. That they work as in Redis is compared in the clone. */
+/**
+ * Tests that tables, functions and coroutines behave deterministically as table keys. The clone's tests compare their
+ * behaviour with Redis.
+ */
 class KeysTest extends WithEngine {
-    /** A table with 30 such keys among others, stored in one way or another. */
+    /**
+     * Returns a script that fills a table with 30 object keys and 30 string keys, using the given statement to store
+     * each object key.
+     */
     private static String filled(String store) {
         return "local t, keys = {}, {} for i = 1, 30 do"
                 + " local k = i % 3 == 0 and {i} or i % 3 == 1 and function() return i end or coroutine.create(pcall)"
@@ -54,7 +60,7 @@ class KeysTest extends WithEngine {
         assertTrue(!reply.startsWith("-"), reply);
     }
 
-    /** Whether a key finds a free place decides when Lua makes an array of a table's numbers. */
+    /** Whether a key finds a free hash slot decides when Lua moves a table's integer keys into its array part. */
     @Test
     void theyDoNotChangeTheLengthOfATableWithGaps() throws IOException {
         everywhere(

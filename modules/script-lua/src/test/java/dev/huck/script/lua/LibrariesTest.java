@@ -9,9 +9,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Lua's functions with long or odd arguments. Ordinary results are compared with Redis in the clone. */
+/**
+ * Tests Lua's library functions with long or unusual arguments. The clone's tests compare ordinary results with Redis.
+ */
 class LibrariesTest extends WithEngine {
-    /** A weak table shows when a million steps are over. Each of these takes thousands. */
+    /**
+     * A weak table is emptied by the collection after a million steps, which shows the step count. Each of these calls
+     * costs thousands of steps.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -34,7 +39,7 @@ class LibrariesTest extends WithEngine {
         assertTrue(Integer.parseInt(turns) < 1000, turns);
     }
 
-    /** Here N is the NaN that 0 / 0 is on ARM, so that this fails on x86-64 too if its sign shows. */
+    /** N is the NaN that 0 / 0 gives on ARM, so that the test also fails on x86-64 if the sign of NaN is visible. */
     @ParameterizedTest
     @ValueSource(
             strings = {

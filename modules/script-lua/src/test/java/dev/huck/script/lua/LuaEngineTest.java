@@ -19,7 +19,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import party.iroiro.luajava.Lua;
 
-/** What a script can't do, and that it does the same on every node. What it can do is compared with Redis in the clone. */
+/**
+ * Tests the sandbox's restrictions, and that a script behaves the same on every node. The clone's tests compare
+ * ordinary behaviour with Redis.
+ */
 class LuaEngineTest extends WithEngine {
     @ParameterizedTest
     @ValueSource(
@@ -41,7 +44,7 @@ class LuaEngineTest extends WithEngine {
         called.clear();
         assertTrue(failure(script).contains("too many steps"));
         assertEquals(calls, called.size());
-        assertEquals("3", run("return 3"), "and leaves nothing behind");
+        assertEquals("3", run("return 3"), "the stopped script must not affect the next script");
     }
 
     @ParameterizedTest
@@ -83,14 +86,16 @@ class LuaEngineTest extends WithEngine {
         String first = run(depth);
         assertEquals(first, run(depth));
         for (int i = 0; i < 8; i++) {
-            run("for i = 1, 2e6 do end"); // Long enough for a collection.
+            run("for i = 1, 2e6 do end"); // This script runs long enough to trigger a garbage collection.
             assertEquals(first, run(depth));
         }
         run("local function none() end local function full() if pcall(none) then full() end end full()");
         assertEquals(first, run(depth));
     }
 
-    /** At one of these depths there is room for the collector, but not for what follows it. */
+    /**
+     * At one of these depths the stack is large enough for the garbage collector, but not for the code that follows it.
+     */
     @Test
     void callsNestAsDeepAfterACollectionOnAFullStack() throws IOException {
         String depth = "local n = 0 local function f() n = n + 1 f() end pcall(f) return n";
@@ -131,14 +136,14 @@ class LuaEngineTest extends WithEngine {
             try {
                 run(script);
             } catch (CommandException e) {
-                // Refused as well.
+                // Refusing the change is fine too.
             }
         }
         called.clear();
         assertEquals(first, run(probe));
     }
 
-    /** Tries to mark every table that it finds, and returns how many are marked already. */
+    /** The script tries to mark every table that it can reach, and returns how many were already marked. */
     @Test
     void noTableThatScriptsShareCanBeChanged() throws IOException {
         String script =
@@ -172,7 +177,7 @@ class LuaEngineTest extends WithEngine {
         assertTrue(failure("local a = 1 return a" + " % a".repeat(300_000)).contains("function too long"));
     }
 
-    /** Each function takes several hundred bytes with the sandbox's changes. */
+    /** Each function takes several hundred bytes after instrumentation. */
     @Test
     void scriptWithTooMuchCodeIsRefused() throws IOException {
         try (Lua lua = Library.open()) {

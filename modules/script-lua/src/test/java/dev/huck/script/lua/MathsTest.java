@@ -13,9 +13,15 @@ import java.util.function.DoubleUnaryOperator;
 import org.junit.jupiter.api.Test;
 import party.iroiro.luajava.Lua;
 
-/** Arithmetic has the bits that Java defines, not those of the system. Ordinary results are compared with Redis in the clone. */
+/**
+ * Tests that arithmetic has the results that Java defines, not those of the platform's C library. The clone's tests
+ * compare ordinary results with Redis.
+ */
 class MathsTest extends WithEngine {
-    /** Each is a function of x. The system's library has another last bit for some of the arguments. */
+    /**
+     * Lua expressions in x, with their expected results. For some arguments the platform's C library differs in the
+     * last bit.
+     */
     private static final Map<String, DoubleUnaryOperator> FUNCTIONS = Map.ofEntries(
             Map.entry("math.acos(x)", StrictMath::acos),
             Map.entry("math.asin(x)", StrictMath::asin),
@@ -67,7 +73,7 @@ class MathsTest extends WithEngine {
                         "return {'^\\'%', '\\\\', 2^3, \"^\\\"%\", [=[^]]%]=], -- it's\n 7%3, --[[ \" ]] '^', --[= '\r 2^2}"));
     }
 
-    /** Random expressions, whole or broken, give the same value or error as in a Lua that has not changed them. */
+    /** Random expressions, valid or not, give the same value or error as in a plain Lua that does not rewrite them. */
     @Test
     void expressionsMeanWhatTheyMeanInLua() throws IOException {
         List<String> operands = List.of(

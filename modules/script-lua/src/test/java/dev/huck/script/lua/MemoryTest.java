@@ -11,9 +11,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When the collector runs, and what a script may keep. */
+/** Tests when the garbage collector runs, and how much memory a script may retain. */
 class MemoryTest extends WithEngine {
-    /** Functions that make 300 MB, and that take enough steps for a look at the memory. */
+    /** Defines rows(), which allocates 300 MB, and spin(), which takes enough steps to trigger a memory check. */
     private static final String ROWS = "local function rows() local t, s = {}, ('x'):rep(2 ^ 20)"
             + " for i = 1, 300 do t[i] = {s:sub(i)} end return t end"
             + " local function spin() for i = 1, 2e6 do end end ";
@@ -58,7 +58,10 @@ class MemoryTest extends WithEngine {
         assertEquals("3", run("return 3"));
     }
 
-    /** Storing an entry takes three steps here, and its room stays when the collector has removed it: 480 MB in all. */
+    /**
+     * Storing an entry takes three steps here, and its slot stays allocated after the collector has removed it: 480 MB
+     * in all.
+     */
     @Test
     void roomThatIsEmptiedInWeakTablesCounts() {
         String fill =
@@ -79,7 +82,10 @@ class MemoryTest extends WithEngine {
         assertTrue(failure("cjson.encode_keep_buffer({})").contains("an option can't be a table"));
     }
 
-    /** Each makes this many kilobytes of garbage in a few of Lua's steps. A weak table shows when the collector has run. */
+    /**
+     * Each statement creates the given kilobytes of garbage in a few Lua instructions. A weak table shows when the
+     * collector has run.
+     */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
@@ -105,7 +111,7 @@ class MemoryTest extends WithEngine {
         assertTrue(Integer.parseInt(turns) * kilobytes < 100_000, turns);
     }
 
-    /** Long strings are limited by their sum, so they do not hasten the collector. */
+    /** Long strings have a separate limit on their total size, so they do not bring the next collection forward. */
     @Test
     void collectorDoesNotStartByItself() throws IOException {
         assertEquals(

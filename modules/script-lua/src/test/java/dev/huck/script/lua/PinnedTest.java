@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Keys of entries without a value, which {@code next} compares by their addresses. */
+/** Tests the string keys of removed table entries, which {@code next} compares by address. */
 class PinnedTest extends WithEngine {
-    /** A script whose text has the key keeps it alive, as long as the node remembers that script. */
+    /** A cached script that contains the key as a literal keeps that string alive. */
     @ParameterizedTest
     @ValueSource(
             strings = {

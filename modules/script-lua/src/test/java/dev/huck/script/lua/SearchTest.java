@@ -14,9 +14,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import party.iroiro.luajava.Lua;
 
-/** The work of a search counts as steps. */
+/** Tests that the work of a string search is charged as steps. */
 class SearchTest extends WithEngine {
-    /** Leaves a script about two million steps, so that it need not search for seconds: long errors count as many. */
+    /**
+     * A prefix that leaves a script about two million steps, so that a search hits the limit quickly. Long error
+     * messages cost many steps.
+     */
     private static final String NEARLY_SPENT = "local s = ('x'):rep(25e6) for i = 1, 192 do pcall(error, s, 0) end ";
 
     private static final List<String> ITEMS = List.of(
@@ -34,7 +37,7 @@ class SearchTest extends WithEngine {
                 "a:gsub('a*a*b', '')",
                 "a:gsub('a*a*b', {})",
                 "a:find(('a?'):rep(23) .. ('a'):rep(23) .. 'b', -23)",
-                "a:find(('a*'):rep(20) .. 'b')", // for longer than the world will last
+                "a:find(('a*'):rep(20) .. 'b')", // this search would practically never end
                 "string.rep('(', 6000):find('%b()')",
                 "a:rep(100):find(a:rep(10) .. 'b', 1, true)",
                 "pcall(string.find, a, '.-.-b')",
@@ -65,7 +68,7 @@ class SearchTest extends WithEngine {
         assertEquals("1", run("return cjson.decode(('0'):rep(1e6) .. '1')"));
     }
 
-    /** If it took another way than Lua, its count would mean nothing. */
+    /** If the estimator took a different path than Lua, its step count would be meaningless. */
     @Test
     void findsWhatLuaFinds() throws IOException {
         SplittableRandom random = new SplittableRandom(1);

@@ -9,12 +9,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What takes long, or much memory, in one of Lua's steps counts as many. */
+/** Tests that a Lua instruction that takes much time or memory is charged as many steps. */
 class StepsTest extends WithEngine {
     private static final String LONG = "local text = ('0'):rep(40000) .. 1 local other = text .. 0";
     private static final String EMPTIED = "local t = {} for i = 1, 10000 do t[i] = i end";
 
-    /** How often something is done until the first million steps are over, which a weak table shows. */
+    /**
+     * Returns how often the work runs within the first million steps, which end when the collector empties a weak
+     * table.
+     */
     private int turns(String before, String work, int most) throws IOException {
         return Integer.parseInt(run(before + " local weak, turns = setmetatable({{}}, {__mode = 'v'}), 0"
                 + " for i = 1, " + most + " do if #weak == 0 then break end turns = i " + work + " end return turns"));
@@ -63,7 +66,7 @@ class StepsTest extends WithEngine {
         assertTrue(turns < 200, "" + turns);
     }
 
-    /** Lua keeps each string once, so it finds equal ones and keys by their addresses. */
+    /** Lua interns all strings, so it tests equality and looks up keys by address. */
     @ParameterizedTest
     @ValueSource(strings = {"local _ = text == other", "local _ = ({[text] = 1})[other]", "local _ = text < 'a'"})
     void whatDoesNotReadItDoesNotCount(String work) throws IOException {
@@ -96,7 +99,7 @@ class StepsTest extends WithEngine {
         assertEquals(2, turns(EMPTIED.replace("10000", "7000"), work, 2));
     }
 
-    /** With 4,095 entries and a new one it is just full; with 3,000 it has room. */
+    /** A table with 4,095 entries and one new key is exactly full; with 3,000 entries it has free slots. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -110,7 +113,7 @@ class StepsTest extends WithEngine {
         assertEquals(2000, turns(window.formatted(3000), slide, 2000));
     }
 
-    /** Lua goes through the list whenever the other keys have used up their room. */
+    /** Lua traverses the array part whenever the hash part runs out of free slots. */
     @Test
     void listThatIsRebuiltForOtherKeysCounts() throws IOException {
         String others = "local t = {name = 1, kind = 2, size = 3}";
@@ -125,7 +128,7 @@ class StepsTest extends WithEngine {
         assertTrue(turns(before, "t[-i - 4095] = 1 t[-i] = nil", 2000) < 1000);
     }
 
-    /** Its length is a billion. */
+    /** Lua reports a length of a billion for this table of 31 entries. */
     @Test
     void tableOfFlagsIsNoLongList() throws IOException {
         String flags = "local t = {} for i = 0, 30 do t[2 ^ i] = 1 end";
@@ -175,7 +178,10 @@ class StepsTest extends WithEngine {
         assertEquals(first, turns("", "next(KEYS) next(math)", 100_000));
     }
 
-    /** Each leaves this many bytes of room for nil, which a script could keep. A hundred million steps must not make a gigabyte. */
+    /**
+     * Each statement leaves the given bytes of slots holding nil, which a script could retain. A hundred million steps
+     * must not allocate a gigabyte.
+     */
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** Runs scripts, with a few commands for them to call. */
+/** A base class that runs scripts on a Lua engine, with a few fake commands for the scripts to call. */
 abstract class WithEngine {
     ScriptEngine engine;
     final List<String> called = new ArrayList<>();
@@ -83,7 +83,7 @@ abstract class WithEngine {
         }
     }
 
-    /** One of a million strings that have the same hash in Lua 5.1. */
+    /** Returns one of a million strings that have the same hash in Lua 5.1. */
     static byte[] record(int number) {
         return ((1_000_000 + number) + "x".repeat(2_000)).getBytes(StandardCharsets.UTF_8);
     }
@@ -98,7 +98,10 @@ abstract class WithEngine {
         return assertThrows(CommandException.class, () -> run(script)).getMessage();
     }
 
-    /** The one reply that a script has after all kinds of garbage, which stands for nodes that have started at other times. */
+    /**
+     * Runs a script after varying amounts of garbage, as on nodes that started at different times. Asserts that the
+     * reply is always the same, and returns it.
+     */
     String everywhere(int nodes, String script) throws IOException {
         Set<String> replies = new TreeSet<>();
         for (int i = 0; i < nodes; i++) {

@@ -5,10 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** Writes a reply as text; one byte is one character. */
+/** Records a reply as text, with one character for each byte. */
 final class WrittenReply implements Reply {
     private final StringBuilder text = new StringBuilder();
-    /** How many elements of each open array are still to come. */
+    /** The number of elements that each open array still expects. */
     private final Deque<Integer> left = new ArrayDeque<>();
 
     String text() {

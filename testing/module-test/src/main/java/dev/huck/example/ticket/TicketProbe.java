@@ -8,16 +8,16 @@ import dev.huck.raft.api.Result;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Opens a node of the ticket server, draws one ticket through the client in the process, prints it, and stops. */
+/** Opens a node of the ticket server, requests one ticket through the in-process client, prints it, and stops. */
 public final class TicketProbe {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private TicketProbe() {}
 
     /**
-     * Draws a ticket. Exit code 1 if the node can't start, with the reason on standard error.
+     * Requests a ticket. Exits with code 1 if the node cannot start, and prints the reason on standard error.
      *
-     * @param args the node's directory, and the log store's name if it is to be chosen
+     * @param args the node's directory, and optionally the name of the log store
      */
     public static void main(String[] args) throws InterruptedException {
         Options.Builder options = Options.builder().directory(Path.of(args[0])).address("127.0.0.1:0");
@@ -37,7 +37,7 @@ public final class TicketProbe {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
             Result answer = client.send("ticket").toCompletableFuture().join();
-            // Before its first election a node has no leader to turn to, and has not taken the command.
+            // Before its first election the node has no leader and refuses the command, so a retry is safe.
             boolean early =
                     answer instanceof Result.Error error && error.message().startsWith("CLUSTERDOWN");
             if (!early || System.nanoTime() > deadline) {

@@ -8,13 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** JDKs of this machine. */
+/** Finds the JDKs that are installed on this computer. */
 final class Jdks {
     private static final Path SYSTEM = Path.of("/usr/lib/jvm");
 
     private Jdks() {}
 
-    /** The {@code java} of a release: this process's own, that of {@code JAVA25_HOME} (for 25), or one of the system's. */
+    /**
+     * Returns the {@code java} executable of a Java release: that of this process, of {@code JAVA25_HOME} (for 25), or
+     * of a JDK in {@code /usr/lib/jvm}.
+     */
     static Optional<Path> java(int release) {
         if (Runtime.version().feature() == release) {
             return Optional.of(Path.of(System.getProperty("java.home"), "bin", "java"));
@@ -42,7 +45,7 @@ final class Jdks {
         }
     }
 
-    /** Every JDK has a file that names its version. */
+    /** Checks the version in the file {@code release}, which every JDK has. */
     private static boolean isRelease(Path home, int release) {
         try {
             return Files.isExecutable(home.resolve("bin/java"))

@@ -24,10 +24,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What a user's own application meets: its engine, log and transport are found by putting their jars on the module path,
- * or on the class path, without a flag that opens the JDK.
+ * Tests a user's application, whose engine, log store and transport are found from their jars on the module path or
+ * class path, without flags that open JDK internals.
  */
-@Tag("long") // It looks at both JDKs, whichever runs it.
+@Tag("long") // The test starts both JDKs itself, whichever JDK runs it.
 class ModulePathIT {
     private static final String MAIN = "dev.huck.example.ticket.TicketProbe";
 
@@ -52,7 +52,7 @@ class ModulePathIT {
         assertNoComplaint(run);
     }
 
-    /** On 25 the JVM then warns of native access, and goes on. */
+    /** Without flags, JDK 25 warns about native access and continues. */
     @ParameterizedTest
     @ValueSource(ints = {17, 25})
     void noFlagOfTheJvmIsNeeded(int release) throws Exception {
@@ -97,7 +97,7 @@ class ModulePathIT {
                 run.err());
     }
 
-    /** It is named with those that are there, and no flag is needed as long as it is not chosen. */
+    /** Chronicle needs JVM flags only when it is the selected log store, and the error names the missing flags. */
     @ParameterizedTest
     @ValueSource(ints = {17, 25})
     void logOnChronicleIsUsedWhenNamedAndGivenItsFlags(int release) throws Exception {
@@ -119,7 +119,7 @@ class ModulePathIT {
         assertNoComplaint(classes);
     }
 
-    /** For who chose none and had one. */
+    /** An application that names no engine, log store or transport keeps its defaults when more providers appear. */
     @Test
     void oneMoreEngineLogStoreAndTransportOnThePathChangeNothing() throws Exception {
         Outcome before = run(17, classPath());
@@ -178,14 +178,17 @@ class ModulePathIT {
         return Outcome.of(folder, command);
     }
 
-    /** Only modules that are there may be named, or the JVM warns. */
+    /** Returns the modules that need native access. The JVM warns if a named module is absent. */
     private static String natives(List<String> how) {
         return how.stream().anyMatch(part -> part.contains("log-lmdb"))
                 ? "org.jnrproject.jffi,io.netty.common"
                 : "io.netty.common";
     }
 
-    /** The JVM warns of reflection, native access and Unsafe; the logging facade and the node, of having no logger. */
+    /**
+     * Asserts that standard error has no warnings, such as the JVM's about reflection, native access or Unsafe.
+     * Messages about a missing SLF4J logger are allowed.
+     */
     private static void assertNoComplaint(Outcome run) {
         List<String> complaints =
                 run.err().lines().filter(line -> !line.contains("SLF4J")).toList();

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Projects of those who build on Huck, in folders of their own: the README's and a Spring Boot application. Their Maven
- * repository is empty but for Huck's artifacts, as {@code mvn install} leaves them.
+ * Builds two user projects in separate folders: the README's project and a Spring Boot application. Their Maven
+ * repository starts with only Huck's artifacts, as {@code mvn install} leaves them.
  */
 @Tag("long")
 class OwnProjectIT {
@@ -58,12 +58,12 @@ class OwnProjectIT {
     private static Path repository;
     private static Path settings;
 
-    /** As the manual has it, but for the modules that nobody here needs. */
+    /** Installs Huck from its source archive as the manual describes, but only the modules that these projects need. */
     @BeforeAll
     static void install() throws Exception {
         repository = folder.resolve("repository");
         settings = folder.resolve("settings.xml");
-        // What this machine has need not be fetched from elsewhere again.
+        // Reuse this computer's Maven repository instead of downloading the dependencies again.
         Files.writeString(settings, SETTINGS.replace("REPOSITORY", System.getProperty("maven.repo.local")));
         Path archive;
         try (Stream<Path> built = Files.list(ROOT.resolve("target"))) {
@@ -121,7 +121,7 @@ class OwnProjectIT {
         return block.group(1);
     }
 
-    /** Starts a node, asks it for a ticket, and stops it. */
+    /** Starts a node, requests a ticket, and stops the node. */
     private static String ticket(Path project, List<String> java) throws Exception {
         List<String> command = new ArrayList<>(java);
         command.addAll(List.of("-p", "0", "-d", "data", "--leader-patience", "60s"));

@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What the README shows is what the build compiles and runs. */
+/** Checks that the README's examples match the code that the build compiles and runs. */
 class ReadmeTest {
     private static final Path PROJECT = Path.of(System.getProperty("huck.home"));
     private static final Path README = PROJECT.resolve("README.md");

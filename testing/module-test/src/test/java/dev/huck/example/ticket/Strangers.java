@@ -13,9 +13,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** One more part of each kind, which nobody asked for: none may be opened, though each is the first by its name. */
+/**
+ * An extra engine, log store and transport that no test selects. None of them may be opened, although each sorts first
+ * by name.
+ */
 public final class Strangers {
-    /** The services, and who provides them. */
+    /** The provider class for each service interface. */
     static final Map<Class<?>, Class<?>> PROVIDERS = Map.of(
             Engine.class, OtherEngine.class,
             LogStoreProvider.class, OtherLogStore.class,
@@ -26,10 +29,10 @@ public final class Strangers {
     private Strangers() {}
 
     private static UnsupportedOperationException opened() {
-        return new UnsupportedOperationException("a stranger was opened");
+        return new UnsupportedOperationException("a provider was opened although it was not selected");
     }
 
-    /** An engine. */
+    /** An engine that fails when it is opened. */
     public static final class OtherEngine implements Engine {
         @Override
         public String name() {
@@ -42,7 +45,7 @@ public final class Strangers {
         }
     }
 
-    /** A log store. */
+    /** A log store provider that fails when it is opened. */
     public static final class OtherLogStore implements LogStoreProvider {
         @Override
         public String name() {
@@ -65,7 +68,7 @@ public final class Strangers {
         }
     }
 
-    /** A transport. */
+    /** A transport provider that fails when it is opened. */
     public static final class OtherTransport implements TransportProvider {
         @Override
         public String name() {
