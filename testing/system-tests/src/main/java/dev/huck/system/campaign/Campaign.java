@@ -11,11 +11,12 @@ import java.util.Random;
 import java.util.Set;
 
 /** A cluster of real processes that clients write to and read from while one fault after the other happens to it. */
-final class Campaign implements AutoCloseable {
+final class Campaign implements CycleRunner<CycleResult> {
     /** Longer than the longest election timeout. */
     private static final int HOLD_MILLIS = 1_500;
 
     private final long seed;
+    private final int size;
     private final List<FaultKind> faults;
     private final Path folder;
     private final Network network;
@@ -25,8 +26,16 @@ final class Campaign implements AutoCloseable {
     private boolean whole = true;
 
     Campaign(
-            long seed, Set<FaultKind> faults, Path folder, Network network, String engine, String backend, String jvm) {
+            long seed,
+            int size,
+            Set<FaultKind> faults,
+            Path folder,
+            Network network,
+            String engine,
+            String backend,
+            String jvm) {
         this.seed = seed;
+        this.size = size;
         this.faults = List.copyOf(faults);
         this.folder = folder;
         this.network = network;
@@ -39,7 +48,8 @@ final class Campaign implements AutoCloseable {
         cluster.jvm(jvm);
     }
 
-    void start(int size) throws Exception {
+    @Override
+    public void start() throws Exception {
         cluster.growOneByOne(size);
     }
 
@@ -51,10 +61,9 @@ final class Campaign implements AutoCloseable {
         return order.get((cycle - 1) % faults.size());
     }
 
-    /** Does a cycle. Where the cluster is not whole again behind it, {@link #isWhole} says so, and no other can follow. */
-    CycleResult run(int number) throws Exception {
+    @Override
+    public CycleResult run(int number, long cycleSeed) throws Exception {
         long begin = System.nanoTime();
-        long cycleSeed = new Random(seed ^ number * 0x9E3779B97F4A7C15L).nextLong();
         FaultKind kind = fault(number);
         Cycle cycle = new Cycle(
                 number, random -> new Faults(cluster, network, random, HOLD_MILLIS).inflict(kind), cluster, cycleSeed);
@@ -89,13 +98,13 @@ final class Campaign implements AutoCloseable {
                 (System.nanoTime() - begin) / 1e9);
     }
 
-    /** Whether all nodes were there, knew all and took writes in the end of the last cycle. */
-    boolean isWhole() {
+    @Override
+    public boolean isWhole() {
         return whole;
     }
 
-    /** The keys of all cycles that are not any more what they were in their cycle's end. */
-    List<String> changed() throws Exception {
+    @Override
+    public List<String> changed() throws Exception {
         return settled.changed(cluster);
     }
 

@@ -2,10 +2,8 @@ package dev.huck.system.campaign;
 
 import dev.huck.harness.Home;
 import dev.huck.harness.NodeProcess;
-import dev.huck.raft.testkit.cli.LedgerFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -32,19 +31,8 @@ final class HuckCampaign implements Callable<Integer> {
     /** The defaults of the clone. */
     static final String ELECTION_TIMEOUT = "600ms..1200ms";
 
-    private static final Path HOME = Home.root();
-
-    @Option(
-            names = "--cycles",
-            paramLabel = "N",
-            description = "faults in all, those of the ledger included (default: 10)")
-    private int cycles = 10;
-
     @Option(names = "--nodes", paramLabel = "N", description = "nodes of the cluster (default: 5)")
     private int nodes = 5;
-
-    @Option(names = "--seed", paramLabel = "S", description = "of the random choices (default: 1)")
-    private long seed = 1;
 
     @Option(
             names = "--faults",
@@ -56,17 +44,11 @@ final class HuckCampaign implements Callable<Integer> {
     private boolean failover;
 
     @Option(
-            names = "--ledger",
-            paramLabel = "FILE",
-            description = "note there every cycle that is done; the same command again goes on behind it")
-    private Path ledger;
-
-    @Option(
             names = "--dir",
             paramLabel = "DIR",
             description = "for the nodes' data, and for histories in which something is wrong"
                     + " (default: testing/system-tests/target/campaign/run)")
-    private Path folder = HOME.resolve("testing/system-tests/target/campaign/run");
+    private Path folder = Home.root().resolve("testing/system-tests/target/campaign/run");
 
     @Option(
             names = "--engine",
@@ -80,14 +62,11 @@ final class HuckCampaign implements Callable<Integer> {
             description = "log store of the engine raft: segment (the default), lmdb or chronicle")
     private String backend = "segment";
 
-    @Option(
-            names = "--planted",
-            paramLabel = "BUG",
-            description = "plant a known bug into every node's engine: is it seen? Those of bin/huck-sim --planted")
-    private String planted;
-
     @Option(names = "--check", paramLabel = "FILE", description = "judge a kept history again, and do nothing else")
     private Path check;
+
+    @Mixin
+    private final CampaignOptions options = new CampaignOptions();
 
     @Spec
     private CommandLine.Model.CommandSpec command;
@@ -132,9 +111,7 @@ final class HuckCampaign implements Callable<Integer> {
         if (kinds.isEmpty()) {
             return 0;
         }
-        try (LedgerFile book = ledger == null ? null : LedgerFile.open(ledger)) {
-            return run(kinds, book, network == null ? Network.loopback() : network);
-        }
+        return run(kinds, network == null ? Network.loopback() : network);
     }
 
     private Set<FaultKind> kinds() {
@@ -145,51 +122,24 @@ final class HuckCampaign implements Callable<Integer> {
         }
     }
 
-    private int run(Set<FaultKind> kinds, LedgerFile book, Network network) throws Exception {
+    private int run(Set<FaultKind> kinds, Network network) throws Exception {
         // Ledgers that name no log store are from LMDB.
         String store = backend.equals("lmdb") ? "" : " backend=" + backend;
-        String of = " of=" + FaultKind.labels(kinds) + " nodes=" + nodes + " campaign-seed=" + seed
+        String suffix = " of=" + FaultKind.labels(kinds) + " nodes=" + nodes + " campaign-seed=" + options.seed()
                 + (engine.equals("raft") ? store : " engine=" + engine)
-                + (planted == null ? "" : " planted=" + planted);
-        List<CycleResult> done = new ArrayList<>();
-        for (String line : book == null ? List.<String>of() : book.lines()) {
-            if (line.endsWith(of)) {
-                done.add(CycleResult.parse(line.substring(0, line.length() - of.length())));
-            }
-        }
-        int changed = 0;
-        if (done.size() < cycles) {
-            for (Path left : List.of(folder.resolve("nodes"), folder.resolve("planted"))) {
-                CleanEnd.clear(left);
-            }
-            CleanEnd end = new CleanEnd();
-            try (Campaign campaign = new Campaign(seed, kinds, folder, network, engine, backend, jvm())) {
-                campaign.start(nodes);
-                while (done.size() < cycles && campaign.isWhole()) {
-                    CycleResult result = campaign.run(done.size() + 1);
-                    done.add(result);
-                    if (book != null) {
-                        book.add(result + of);
-                    }
-                    System.out.println(result);
-                }
-                if (campaign.isWhole()) {
-                    List<String> keys = campaign.changed();
-                    keys.forEach(key -> System.out.println("  changed behind its cycle: " + key));
-                    changed = keys.size();
-                }
-            } finally {
-                end.close();
-            }
-        }
-        System.out.println(Summary.of(done, ELECTION_TIMEOUT));
-        return changed == 0 && done.stream().allMatch(cycle -> cycle.violations() == 0) ? 0 : 1;
+                + options.plantedField();
+        return options.runCycles(
+                suffix,
+                () -> open(kinds, network),
+                CycleResult::parse,
+                CycleResult::violations,
+                done -> Summary.of(done, ELECTION_TIMEOUT));
     }
 
-    /** Flags for the nodes' JVMs, which also bring the planted bug in. */
-    private String jvm() throws IOException {
-        return planted == null
-                ? NodeProcess.QUICK_JVM
-                : NodeProcess.QUICK_JVM + " " + PlantedNodes.flag(HOME, folder.resolve("planted"), planted);
+    private Campaign open(Set<FaultKind> kinds, Network network) throws IOException {
+        CleanEnd.clear(folder.resolve("nodes"));
+        CleanEnd.clear(folder.resolve("planted"));
+        String jvm = options.withPlantedBug(NodeProcess.QUICK_JVM, folder);
+        return new Campaign(options.seed(), nodes, kinds, folder, network, engine, backend, jvm);
     }
 }

@@ -4,6 +4,7 @@ import dev.huck.raft.api.Durability;
 import dev.huck.system.campaign.Call;
 import dev.huck.system.campaign.Call.Outcome;
 import dev.huck.system.campaign.Cycle;
+import dev.huck.system.campaign.CycleRunner;
 import dev.huck.system.campaign.History;
 import dev.huck.system.campaign.HistoryCheck;
 import dev.huck.system.campaign.Inflicted;
@@ -15,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A cluster under load that crashes again and again. */
-final class ClusterRun implements CrashRun {
+final class ClusterRun implements CycleRunner<Figures> {
     /** There is a sync every second; it may take as long on a machine that does much else. */
     private static final long MEDIUM_WINDOW_MILLIS = 2_000;
 

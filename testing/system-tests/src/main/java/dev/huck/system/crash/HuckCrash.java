@@ -4,19 +4,19 @@ import dev.huck.harness.Home;
 import dev.huck.harness.NodeProcess;
 import dev.huck.harness.Programs;
 import dev.huck.raft.api.Durability;
-import dev.huck.raft.testkit.cli.LedgerFile;
+import dev.huck.system.campaign.CampaignOptions;
 import dev.huck.system.campaign.CleanEnd;
-import dev.huck.system.campaign.PlantedNodes;
+import dev.huck.system.campaign.CycleRunner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Random;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -34,7 +34,6 @@ import picocli.CommandLine.Spec;
             "Exit code 0: it kept its promises; 1: it did not; 2: wrong usage."
         })
 final class HuckCrash implements Callable<Integer> {
-    private static final Path HOME = Home.root();
     /** So small that segments end within a cycle. */
     private static final long SEGMENT_BYTES = 2L << 20;
 
@@ -57,12 +56,6 @@ final class HuckCrash implements Callable<Integer> {
     @Option(names = "--durability", paramLabel = "LEVEL", description = "high, medium, low (default: high)")
     private Durability durability = Durability.HIGH;
 
-    @Option(
-            names = "--cycles",
-            paramLabel = "N",
-            description = "how often in all, what the ledger holds included (default: 10)")
-    private int cycles = 10;
-
     @Option(names = "--nodes", paramLabel = "N", description = "nodes of the cluster (default: as the campaign wants)")
     private int nodes;
 
@@ -75,12 +68,6 @@ final class HuckCrash implements Callable<Integer> {
     private int load = -1;
 
     @Option(
-            names = "--planted",
-            paramLabel = "BUG",
-            description = "plant a known bug into every node's engine: is it seen? Those of bin/huck-sim --planted")
-    private String planted;
-
-    @Option(
             names = "--patience",
             paramLabel = "S",
             description =
@@ -88,21 +75,15 @@ final class HuckCrash implements Callable<Integer> {
                             + " has much else to do")
     private int patience = 60;
 
-    @Option(names = "--seed", paramLabel = "S", description = "of the random choices (default: 1)")
-    private long seed = 1;
-
-    @Option(
-            names = "--ledger",
-            paramLabel = "FILE",
-            description = "note there every cycle that is done; the same command again goes on behind it")
-    private Path ledger;
-
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             description = "for the disks, and for histories in which something is wrong"
                     + " (default: testing/system-tests/target/campaign/crash)")
-    private Path folder = HOME.resolve("testing/system-tests/target/campaign/crash");
+    private Path folder = Home.root().resolve("testing/system-tests/target/campaign/crash");
+
+    @Mixin
+    private final CampaignOptions options = new CampaignOptions();
 
     @Spec
     private CommandLine.Model.CommandSpec command;
@@ -146,9 +127,7 @@ final class HuckCrash implements Callable<Integer> {
             System.out.println("SKIPPED " + campaign + ": " + missing);
             return 0;
         }
-        try (LedgerFile book = ledger == null ? null : LedgerFile.open(ledger)) {
-            return run(kinds, book);
-        }
+        return run(kinds);
     }
 
     /** Says what a machine lacks for this; null if nothing. */
@@ -171,48 +150,25 @@ final class HuckCrash implements Callable<Integer> {
         return Files.exists(Path.of("/dev/loop-control")) ? null : "there are no loop devices";
     }
 
-    private int run(List<CrashKind> kinds, LedgerFile book) throws Exception {
+    private int run(List<CrashKind> kinds) throws Exception {
         boolean high = durability == Durability.HIGH;
         boolean clustered = kinds.get(0).hasNodes();
         int size = nodes > 0
                 ? nodes
                 : kinds.stream().mapToInt(CrashKind::nodes).max().orElseThrow();
         int millis = load >= 0 ? load : !high && kinds.contains(CrashKind.POWER_ALL) ? 2500 : 500;
-        String of = " of=" + campaign + " backend=" + name(backend) + " durability=" + name(durability)
-                + (planted == null ? "" : " planted=" + planted)
-                + (clustered ? " nodes=" + size + " load-ms=" + millis : "") + " campaign-seed=" + seed;
-        List<Figures> done = new ArrayList<>();
-        for (String line : book == null ? List.<String>of() : book.lines()) {
-            if (line.endsWith(of)) {
-                done.add(Figures.parse(line.substring(0, line.length() - of.length())));
-            }
-        }
-        int changed = 0;
-        if (done.size() < cycles) {
-            CleanEnd end = new CleanEnd();
-            clear(clustered);
-            try (CrashRun run = clustered ? cluster(kinds, size, millis) : store(kinds.get(0))) {
-                run.start();
-                while (done.size() < cycles && run.isWhole()) {
-                    int number = done.size() + 1;
-                    Figures figures = run.run(number, new Random(seed ^ number * 0x9E3779B97F4A7C15L).nextLong());
-                    done.add(figures);
-                    if (book != null) {
-                        book.add(figures + of);
-                    }
-                    System.out.println(figures);
-                }
-                if (run.isWhole()) {
-                    List<String> keys = run.changed();
-                    keys.forEach(key -> System.out.println("  changed behind its cycle: " + key));
-                    changed = keys.size();
-                }
-            } finally {
-                end.close();
-            }
-        }
-        System.out.println(Figures.summary(done) + of);
-        return changed == 0 && done.stream().allMatch(cycle -> cycle.get(Figures.VIOLATIONS) == 0) ? 0 : 1;
+        String suffix = " of=" + campaign + " backend=" + name(backend) + " durability=" + name(durability)
+                + options.plantedField()
+                + (clustered ? " nodes=" + size + " load-ms=" + millis : "") + " campaign-seed=" + options.seed();
+        return options.runCycles(
+                suffix,
+                () -> {
+                    clear(clustered);
+                    return clustered ? cluster(kinds, size, millis) : store(kinds.get(0));
+                },
+                Figures::parse,
+                cycle -> cycle.get(Figures.VIOLATIONS),
+                done -> Figures.summary(done) + suffix);
     }
 
     /** Removes what earlier runs have left, here and, if this one needs disks of its own, elsewhere. */
@@ -227,11 +183,8 @@ final class HuckCrash implements Callable<Integer> {
         deleteImages();
     }
 
-    private CrashRun cluster(List<CrashKind> kinds, int size, int millis) throws Exception {
-        String jvm = NodeProcess.QUICK_JVM + " " + String.join(" ", smallSegments());
-        if (planted != null) {
-            jvm += " " + PlantedNodes.flag(HOME, folder.resolve("planted"), planted);
-        }
+    private CycleRunner<Figures> cluster(List<CrashKind> kinds, int size, int millis) throws Exception {
+        String jvm = options.withPlantedBug(NodeProcess.QUICK_JVM + " " + String.join(" ", smallSegments()), folder);
         CrashCluster cluster = new CrashCluster(
                 folder.toAbsolutePath(),
                 jvm,
@@ -265,7 +218,7 @@ final class HuckCrash implements Callable<Integer> {
                 .toList();
     }
 
-    private CrashRun store(CrashKind kind) throws Exception {
+    private CycleRunner<Figures> store(CrashKind kind) throws Exception {
         Path log = folder.resolve("store");
         Files.createDirectories(log);
         List<String> flags = StoreProcess.quick(folder, name(backend));

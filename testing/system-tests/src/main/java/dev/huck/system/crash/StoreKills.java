@@ -3,6 +3,7 @@ package dev.huck.system.crash;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.testkit.log.KilledWriter;
+import dev.huck.system.campaign.CycleRunner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,7 +11,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /** A process that does nothing but change a log store, killed again and again. */
-final class StoreKills implements CrashRun {
+final class StoreKills implements CycleRunner<Figures> {
     private static final int MOST_CHANGES = 60;
 
     private final String backend;

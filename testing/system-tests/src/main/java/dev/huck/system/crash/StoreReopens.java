@@ -3,6 +3,7 @@ package dev.huck.system.crash;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
+import dev.huck.system.campaign.CycleRunner;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A log of a million entries, opened by a process of its own that is then killed; how long does that take? */
-final class StoreReopens implements CrashRun {
+final class StoreReopens implements CycleRunner<Figures> {
     private static final int ENTRIES = 1_000_000;
     private static final int BATCH = 1_000;
     private static final int PAYLOAD_BYTES = 100;

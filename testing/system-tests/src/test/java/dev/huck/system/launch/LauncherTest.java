@@ -53,7 +53,8 @@ class LauncherTest {
             Files.writeString(
                     root.resolve(module).resolve("pom.xml"),
                     "    <artifactId>parent</artifactId>\n  <artifactId>%s</artifactId>\n"
-                            .formatted(module.replace("modules/engine", "raft-core").replace("testing/", "")));
+                            .formatted(module.replace("modules/engine", "raft-core")
+                                    .replace("testing/", "")));
         }
         Files.writeString(root.resolve("pom.xml"), modules);
         Files.writeString(source(), "class A {}");
@@ -123,7 +124,14 @@ class LauncherTest {
 
     /** Maven builds every module that a pom names, unless the name is in a profile that the launchers turn off. */
     @ParameterizedTest
-    @ValueSource(strings = {"example-clone", "modules/coordination", "examples/ticket", "examples/timeseries", "modules/huck-log"})
+    @ValueSource(
+            strings = {
+                "example-clone",
+                "modules/coordination",
+                "examples/ticket",
+                "examples/timeseries",
+                "modules/huck-log"
+            })
     void firstStartBuildsNoModuleThatOnlyTestsNeed(String program) throws IOException {
         Pattern dependency = Pattern.compile(
                 "\n      <groupId>dev.huck</groupId>\\s*<artifactId>(.*?)</artifactId>(.*?)</dependency>",
@@ -136,7 +144,8 @@ class LauncherTest {
                 assertFalse(
                         found.group(2).contains("<scope>test"),
                         "move " + found.group(1) + " into the profile tests of " + pom);
-                modules.add(Files.isDirectory(Home.resolve(found.group(1))) ? found.group(1) : "modules/" + found.group(1));
+                modules.add(
+                        Files.isDirectory(Home.resolve(found.group(1))) ? found.group(1) : "modules/" + found.group(1));
             }
         }
         assertTrue(modules.contains("raft-core"), modules::toString);
