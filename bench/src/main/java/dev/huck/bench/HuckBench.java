@@ -9,7 +9,7 @@ import dev.huck.bench.streams.StreamsCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The entry point; each benchmark is a subcommand. */
+/** The entry point of {@code huck-bench}; each benchmark is a subcommand. */
 @Command(
         name = "huck-bench",
         description = "Benchmarks of Huck and its parts, each next to a baseline from the same run.",
@@ -35,7 +35,7 @@ public final class HuckBench {
     private HuckBench() {}
 
     /**
-     * Runs it.
+     * Runs a subcommand and exits.
      *
      * @param arguments see {@code --help}
      */

@@ -9,10 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Appends batches to a log, and syncs as the engine does at each level. */
+/** Appends batches to a log, and syncs as often as the engine does at the given durability level. */
 final class LogAppends implements Series.Work {
     private static final long MEDIUM_SYNC_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Compacts the front as after snapshots, so that no series ends on a larger log than another. */
+    /**
+     * The log is compacted to this many entries, as after a snapshot, so that no measurement ends on a larger log than
+     * another.
+     */
     private static final long KEPT = 200_000;
 
     private final LogStore store;
@@ -22,7 +25,7 @@ final class LogAppends implements Series.Work {
     private long syncedAt = System.nanoTime();
 
     /**
-     * Creates the appends of one series.
+     * Creates the append operation for one measurement.
      *
      * @param count entries per batch
      * @param bytes size of each entry's payload

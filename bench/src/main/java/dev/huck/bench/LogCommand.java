@@ -93,7 +93,7 @@ final class LogCommand implements Callable<Integer> {
     private Series store(LogStoreProvider provider, Durability level, int size, int batch) throws IOException {
         return inFresh(folder -> {
             try (LogStore store = provider.open(folder, level)) {
-                store.sync(); // Creating it is not measured.
+                store.sync(); // Creating the log store is not measured.
                 return Series.measure(nanos(), batch, new LogAppends(store, level, batch, size));
             }
         });
@@ -161,7 +161,7 @@ final class LogCommand implements Callable<Integer> {
         print("- random read of one entry: p50 %.1f µs, p99 %.1f µs%n", single.p50(), single.p99());
     }
 
-    /** A benchmark with its own folder. */
+    /** A benchmark that runs in its own empty folder. */
     private interface Measured<T> {
         T in(Path folder) throws IOException;
     }

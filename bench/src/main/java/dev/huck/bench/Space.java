@@ -5,14 +5,14 @@ import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Measures disk space and heap. */
+/** Measures used disk space and used heap memory. */
 final class Space {
     private Space() {}
 
     /**
-     * The disk space of a folder; the files' lengths are too high if they have holes.
+     * Returns the disk space that a folder uses. File lengths would overstate it for sparse files.
      *
-     * @return bytes
+     * @return the size in bytes
      */
     static long onDisk(Path folder) throws IOException {
         Process du = new ProcessBuilder("du", "-s", "-B1", folder.toString())
@@ -25,7 +25,7 @@ final class Space {
     /**
      * The heap in use after a garbage collection.
      *
-     * @return bytes
+     * @return the size in bytes
      */
     static long usedHeap() {
         ManagementFactory.getMemoryMXBean().gc();

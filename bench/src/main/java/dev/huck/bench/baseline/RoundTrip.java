@@ -15,7 +15,7 @@ public final class RoundTrip implements AutoCloseable {
     private final Socket asking;
     private final Socket answering;
 
-    /** Connects and starts to answer. */
+    /** Connects two loopback sockets and starts the thread that answers pings. */
     public RoundTrip() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             asking = new Socket(server.getInetAddress(), server.getLocalPort());
@@ -41,7 +41,7 @@ public final class RoundTrip implements AutoCloseable {
                 answering.getOutputStream().write(PONG);
             }
         } catch (IOException e) {
-            // Closed.
+            // The socket was closed.
         }
     }
 

@@ -6,14 +6,14 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** A folder for the files of a benchmark; empty at first, deleted afterwards. */
+/** A temporary folder for a benchmark's files, which starts empty and is deleted on close. */
 public final class Scratch implements AutoCloseable {
     private final Path folder;
 
     /**
-     * Creates the folder, and deletes what an earlier run has left in it.
+     * Creates the folder, and deletes any files that an earlier run has left in it.
      *
-     * @param folder that may contain nothing else
+     * @param folder a path used for nothing else, because its contents are deleted
      */
     public Scratch(Path folder) throws IOException {
         this.folder = folder;

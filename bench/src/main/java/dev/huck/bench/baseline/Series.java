@@ -4,7 +4,7 @@ import java.io.IOException;
 import org.HdrHistogram.Histogram;
 
 /**
- * Measures the same operation repeatedly for a while.
+ * The throughput and latency of an operation that was repeated for a fixed time.
  *
  * @param perSecond items per second; each operation handles several
  * @param p50 median time of an operation, in microseconds
@@ -13,18 +13,18 @@ import org.HdrHistogram.Histogram;
 public record Series(double perSecond, double p50, double p99) {
     private static final double MICRO = 1e3;
 
-    /** The operation. */
+    /** The operation to measure. */
     @FunctionalInterface
     public interface Work {
         void once() throws IOException;
     }
 
     /**
-     * Measures, after a warm-up of a quarter of the time.
+     * Measures an operation, after a warm-up that lasts a quarter of the measurement's duration.
      *
-     * @param nanos how long
-     * @param items per operation
-     * @param work the operation
+     * @param nanos the duration of the measurement
+     * @param items the number of items that each operation handles
+     * @param work the operation to measure
      */
     public static Series measure(long nanos, int items, Work work) throws IOException {
         run(nanos / 4, work, new Histogram(3));

@@ -15,7 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** The minimum cost of a disk write and a loopback connection on this machine. */
+/** Measures the minimum cost of a synced disk write and of a loopback round trip on this host. */
 public final class Baselines {
     private static final long NANOS = 500_000_000;
     private static final int BYTES = 100;
@@ -25,7 +25,7 @@ public final class Baselines {
 
     private final Map<String, List<Series>> measured = new LinkedHashMap<>();
 
-    /** Measures each of them once more. */
+    /** Takes one more measurement of each baseline. */
     public void measure(Path folder) throws IOException {
         add(ROUND_TRIP, List.of(ping()));
         add("100 B appended to a file and synced", files(folder, 1));
@@ -70,8 +70,8 @@ public final class Baselines {
     }
 
     /**
-     * The target for a SET on three nodes that share a disk, in microseconds: two synced appends next to those of the
-     * others, and two round trips.
+     * Returns the target latency of a SET on three nodes that share a disk, in microseconds: two synced appends, each
+     * concurrent with the other nodes' appends, and two round trips.
      */
     public double twoAppendsAndRoundTrips() {
         return 2 * p50(APPENDS_AT_ONCE) + 2 * p50(ROUND_TRIP);
@@ -81,7 +81,7 @@ public final class Baselines {
         return Figures.median(measured.getOrDefault(name, List.of()), Series::p50);
     }
 
-    /** The medians. */
+    /** Returns the median timings of each baseline, by name. */
     Map<String, Series> medians() {
         Map<String, Series> medians = new LinkedHashMap<>();
         measured.forEach((name, series) -> medians.put(

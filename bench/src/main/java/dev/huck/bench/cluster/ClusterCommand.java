@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code huck-bench cluster}. */
+/** Implements {@code huck-bench cluster}, which compares three-node clusters with a single redis-server. */
 @Command(
         name = "cluster",
         description = {
@@ -26,12 +26,12 @@ import picocli.CommandLine.Option;
                     + " of 100 bytes: about 25 minutes. One factor is the engine: Huck's own, and Apache Ratis."
                     + " Writes tables and plots to target/bench/COMMIT.",
             "",
-            "Everything it starts listens on loopback only, and ends with it."
+            "All servers that it starts listen on loopback only, and stop when it exits."
         },
         mixinStandardHelpOptions = true,
         version = "huck-bench 0.1")
 public final class ClusterCommand implements Callable<Integer> {
-    /** How much to measure. */
+    /** The mutually exclusive options that select a benchmark plan. */
     private static final class Extent {
         @Option(names = "--quick", description = "the most important factors: about 5 minutes")
         private boolean quick;

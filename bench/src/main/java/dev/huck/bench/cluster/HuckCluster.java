@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/** A cluster of nodes, started by their launcher. */
+/** A cluster of Huck nodes, each started as a process by the launcher script. */
 public final class HuckCluster implements Server {
     private final ChildProcesses children;
     private final Launcher launcher;
@@ -23,9 +23,9 @@ public final class HuckCluster implements Server {
     /**
      * Starts the nodes and waits until they form a cluster.
      *
-     * @param folder for their data and output
+     * @param folder the folder for the nodes' data and output
      * @param size number of nodes
-     * @param options for each node
+     * @param options the command-line options of each node
      */
     public HuckCluster(ChildProcesses children, Launcher launcher, Path folder, int size, List<String> options)
             throws IOException {
@@ -47,7 +47,7 @@ public final class HuckCluster implements Server {
         }
     }
 
-    /** Starts another node that joins, without waiting for it. */
+    /** Starts another node that joins the cluster, without waiting for the join. */
     public HuckNode add() throws IOException {
         List<String> all = new ArrayList<>(options);
         if (!nodes.isEmpty()) {
@@ -58,7 +58,7 @@ public final class HuckCluster implements Server {
         return node;
     }
 
-    /** Whether there is a leader, and all other nodes vote. */
+    /** Whether the cluster has a leader and all other nodes are voting followers. */
     public boolean isWhole() throws IOException {
         List<String> members = Question.ask(nodes.get(0).address(), "RAFTPEERS");
         return Collections.frequency(members, "Leader") == 1
@@ -78,10 +78,10 @@ public final class HuckCluster implements Server {
         return nodes.stream()
                 .filter(node -> node.address().equals(address))
                 .findFirst()
-                .orElseThrow(() -> new IOException("a stranger leads: " + address));
+                .orElseThrow(() -> new IOException("the leader is not a node of this benchmark:" + address));
     }
 
-    /** A follower, never the node that is asked for the leader. */
+    /** Returns a follower other than the first node, which is the node that is asked for the leader's address. */
     public HuckNode follower() throws IOException {
         HuckNode last = nodes.get(nodes.size() - 1);
         return last == leader() ? nodes.get(nodes.size() - 2) : last;
@@ -100,12 +100,12 @@ public final class HuckCluster implements Server {
                 .orElse(plain);
     }
 
-    /** Of all nodes. */
+    /** Returns the addresses of all nodes. */
     public List<String> addresses() {
         return nodes.stream().map(HuckNode::address).toList();
     }
 
-    /** From now on, watches include garbage collection pauses, if this JDK has the tool for that. */
+    /** Makes later resource monitors include garbage collection pauses, if this JDK has {@code jcmd}. */
     void logPauses() throws IOException {
         for (HuckNode node : nodes) {
             node.logPauses().ifPresent(gcLogs::add);

@@ -19,7 +19,7 @@ public final class HuckNode implements Server {
     /**
      * Starts a node without waiting for it.
      *
-     * @param folder for its data, which is reused if there is any, and its output
+     * @param folder the folder for the node's data and output; existing data is reused
      */
     public HuckNode(ChildProcesses children, Launcher launcher, Path folder, List<String> options) throws IOException {
         this.folder = folder;
@@ -33,7 +33,7 @@ public final class HuckNode implements Server {
         return (isSecure ? "tls://" : "") + plainAddress();
     }
 
-    /** What other nodes call it. */
+    /** Returns the node's address without {@code tls://}, as other nodes know it. */
     String plainAddress() {
         return process.address();
     }
@@ -42,7 +42,7 @@ public final class HuckNode implements Server {
         return process.pid();
     }
 
-    /** Waits until it answers, whatever its state. */
+    /** Waits until the node answers PING, whatever its Raft state. */
     void awaitListening() throws IOException {
         boolean listens = Await.retrying(
                 "node that listens",
@@ -62,7 +62,7 @@ public final class HuckNode implements Server {
         process.launch();
     }
 
-    /** Pauses the process, like a suspended machine. */
+    /** Pauses the process, as if its host were suspended. */
     public void pause() throws IOException {
         process.pause();
     }
@@ -72,7 +72,7 @@ public final class HuckNode implements Server {
         process.resume();
     }
 
-    /** A metric in {@code RAFTSTATS}. */
+    /** Returns the value of a metric in {@code RAFTSTATS}. */
     public long stat(String name) throws IOException {
         List<String> stats = Question.ask(address(), "RAFTSTATS");
         int at = stats.indexOf(name);
@@ -82,7 +82,7 @@ public final class HuckNode implements Server {
         return Long.parseLong(stats.get(at + 1));
     }
 
-    /** See {@link Launcher#logPauses}. */
+    /** Enables the node's garbage collection log; see {@link Launcher#logPauses}. */
     Optional<Path> logPauses() throws IOException {
         return Launcher.logPauses(process, folder.resolve("gc.log"));
     }

@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The program that is measured, and its flags: the clone, or another server with the same options. */
+/**
+ * The launcher script and JVM flags of the measured program: the Redis clone, or another server with the same options.
+ */
 public final class Launcher {
     private static final Path JCMD = Path.of(System.getProperty("java.home"), "bin", "jcmd");
 
@@ -19,25 +21,25 @@ public final class Launcher {
     /**
      * Creates the launcher for all nodes of a run.
      *
-     * @param program such as {@code bin/clone} of this project or of another copy
-     * @param jvmFlags that replace the program's own; null to keep them
+     * @param program a launcher script, such as {@code bin/clone} of this or another checkout
+     * @param jvmFlags JVM flags that replace the script's own; null to keep the script's flags
      */
     public Launcher(Path program, @Nullable String jvmFlags) {
         this.program = program.toAbsolutePath();
         this.jvmFlags = jvmFlags;
     }
 
-    /** The same launcher with other JVM flags, unless the user has set some. */
+    /** Returns a launcher with these JVM flags, or this launcher if the user has set flags. */
     public Launcher orFlags(String flags) {
         return jvmFlags == null ? new Launcher(program, flags) : this;
     }
 
-    /** The folder that contains it. */
+    /** Returns the folder that contains the launcher script. */
     Path folder() {
         return program.resolveSibling(".").normalize();
     }
 
-    /** Where the same copy of the project has the jars of the engine {@code ratis}, if they are built. */
+    /** Returns the folder in which the same checkout has the jars of the {@code ratis} engine, if they are built. */
     Path ratisJars() {
         return folder().resolveSibling(Path.of("modules", "engine-ratis", "target", "app", "lib"));
     }
@@ -54,7 +56,7 @@ public final class Launcher {
         return version;
     }
 
-    /** A node that is not started yet, with its data and its output in the folder. */
+    /** Creates a node process without starting it; its data and output go to the given folder. */
     NodeProcess node(Path folder, int port, List<String> options) {
         NodeProcess node = new NodeProcess(folder, port, options)
                 .program(List.of(program.toString()))
@@ -62,7 +64,7 @@ public final class Launcher {
         return jvmFlags == null ? node.jvmAsShipped() : node.jvm(jvmFlags);
     }
 
-    /** Makes a node's JVM log its garbage collection pauses to a file, if this JDK has the tool for that. */
+    /** Makes a node's JVM log its garbage collection pauses to a file, if this JDK has {@code jcmd}. */
     static Optional<Path> logPauses(NodeProcess node, Path file) throws IOException {
         if (!Files.isExecutable(JCMD)) {
             return Optional.empty();

@@ -11,14 +11,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The properties of the machine that affect results. */
+/** Reads the properties of the host that affect benchmark results, and finds free ports on it. */
 public final class Machine {
-    /** Stands for an unknown value. */
+    /** The placeholder for a value that can't be determined. */
     public static final String UNKNOWN = "unknown";
 
     private Machine() {}
 
-    /** A folder's commit, with {@code -dirty} if files differ from it; unknown outside a repository. */
+    /**
+     * Returns the Git commit of a folder, with {@code -dirty} if files are modified, or "unknown" outside a repository.
+     */
     public static String commit(Path folder) {
         return firstLine(
                 "git",
@@ -31,7 +33,7 @@ public final class Machine {
                 "--exclude=*");
     }
 
-    /** The machine, and the disk of a folder. */
+    /** Describes the host's processors, memory, system and load, and the disk that holds a folder. */
     public static Map<String, String> describe(Path folder) throws IOException {
         Map<String, String> about = new LinkedHashMap<>();
         about.put(
@@ -47,7 +49,7 @@ public final class Machine {
         return about;
     }
 
-    /** Free ports on loopback. */
+    /** Returns free ports on the loopback interface. */
     public static List<Integer> freePorts(int count) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         try {
@@ -84,7 +86,7 @@ public final class Machine {
         firstLine("sync", "-f", folder.toString());
     }
 
-    /** The number of files and connections that a process may have open here. */
+    /** Returns the maximum number of files and connections that a process may have open on this host. */
     public static long openFiles() throws IOException {
         String limit = line("/proc/self/limits", "Max open files").replaceFirst("Max open files\\s+(\\w+).*", "$1");
         return limit.matches("\\d+") ? Long.parseLong(limit) : Long.MAX_VALUE;
@@ -95,7 +97,7 @@ public final class Machine {
         return Long.parseLong(line("/proc/meminfo", "MemAvailable").replace(" kB", "")) / 1024;
     }
 
-    /** The value in a line such as {@code MemTotal: 16 kB}. */
+    /** Returns the value from a file's line such as {@code MemTotal: 16 kB}. */
     private static String line(String file, String name) throws IOException {
         if (!Files.exists(Path.of(file))) {
             return UNKNOWN;

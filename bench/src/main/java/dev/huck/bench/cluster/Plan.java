@@ -14,20 +14,23 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What to measure, and for how long.
+ * The benchmark cases of a run, and how long each is measured.
  *
- * @param cells of Huck; each is measured on redis-server too
- * @param rounds number of measurements per cell
+ * @param cells the benchmark cases for Huck; each load is also measured on redis-server
+ * @param rounds number of measurements per benchmark case
  * @param seconds duration of a measurement, after {@code warmup} seconds that do not count
  * @param settling seconds of load before a new cluster is measured, while its JVMs compile
  */
 record Plan(String name, Set<Cell> cells, int rounds, double warmup, double seconds, double settling) {
-    /** Time to connect, finish pending work, and flush data that would disturb the next measurement. */
+    /** The estimated time between measurements, to connect, finish pending operations and flush the disk. */
     private static final double BETWEEN_SECONDS = 1;
     /** Time to start and stop a cluster and a redis-server. */
     private static final double STARTING_SECONDS = 8;
 
-    /** The base point at each durability and on LMDB, and the most important factors. */
+    /**
+     * Returns the short plan: the base case at each durability level and on LMDB, with other pipeline lengths, and with
+     * reads.
+     */
     static Plan quick() {
         Cell base = Cell.BASE;
         Set<Cell> cells = new LinkedHashSet<>(List.of(
@@ -41,7 +44,7 @@ record Plan(String name, Set<Cell> cells, int rounds, double warmup, double seco
         return new Plan("quick", cells, 3, 0.5, 2, 20);
     }
 
-    /** Writes, with and without a pipeline, and reads, with Huck's own engine and with Ratis. */
+    /** Returns the plan that compares Huck's own engine with Ratis: writes with and without pipelining, and reads. */
     static Plan engines() {
         Set<Cell> cells = new LinkedHashSet<>();
         for (Cell base : List.of(Cell.BASE, Cell.BASE.onBackend(Cell.RATIS))) {
@@ -50,7 +53,7 @@ record Plan(String name, Set<Cell> cells, int rounds, double warmup, double seco
         return new Plan("engines", cells, 3, 0.5, 2, 30);
     }
 
-    /** One factor at a time, and the points with goals. */
+    /** Returns the default plan, which varies one factor at a time and adds the cases that have performance goals. */
     static Plan standard() {
         Cell base = Cell.BASE;
         Set<Cell> cells = new LinkedHashSet<>(quick().cells());
@@ -70,7 +73,7 @@ record Plan(String name, Set<Cell> cells, int rounds, double warmup, double seco
         return new Plan("standard", cells, 5, 1, 5, 30);
     }
 
-    /** The whole grid, with Huck's own engine. */
+    /** Returns the plan with all combinations of all factors, on Huck's own engine. */
     static Plan full() {
         Set<Cell> cells = new LinkedHashSet<>();
         for (Durability durability : Durability.values()) {
@@ -96,7 +99,7 @@ record Plan(String name, Set<Cell> cells, int rounds, double warmup, double seco
         return new Plan("full", cells, 5, 1, 3, 30);
     }
 
-    /** The same with other times where they are given (above 0). */
+    /** Returns a copy with other rounds and durations; an argument of 0 keeps the current value. */
     Plan with(int otherRounds, double otherSeconds, double otherSettling) {
         return new Plan(
                 name,
@@ -107,14 +110,17 @@ record Plan(String name, Set<Cell> cells, int rounds, double warmup, double seco
                 otherSettling > 0 ? otherSettling : settling);
     }
 
-    /** The same without the cells of one backend. */
+    /** Returns a copy without the benchmark cases of one backend. */
     Plan without(String backend) {
         Set<Cell> others = new LinkedHashSet<>(cells);
         others.removeIf(cell -> cell.backend().equals(backend));
         return new Plan(name, others, rounds, warmup, seconds, settling);
     }
 
-    /** Groups of cells that use the same cluster. Values stay there, so those of other sizes get one of their own. */
+    /**
+     * Groups the benchmark cases that can share a cluster. Written values stay in a cluster, so each value size gets
+     * its own cluster.
+     */
     Collection<List<Cell>> clusters() {
         Map<String, List<Cell>> clusters = new LinkedHashMap<>();
         for (Cell cell : cells) {
@@ -124,7 +130,7 @@ record Plan(String name, Set<Cell> cells, int rounds, double warmup, double seco
         return clusters.values();
     }
 
-    /** The same loads for redis-server, without duplicates. */
+    /** Groups Huck's benchmark cases by the redis-server case that has the same load. */
     static Map<Cell, List<Cell>> byLoad(List<Cell> cells) {
         Map<Cell, List<Cell>> loads = new LinkedHashMap<>();
         for (Cell cell : cells) {
@@ -133,12 +139,12 @@ record Plan(String name, Set<Cell> cells, int rounds, double warmup, double seco
         return loads;
     }
 
-    /** The number of cells, including those of redis-server. */
+    /** Returns the number of benchmark cases, including those of redis-server. */
     int size() {
         return cells.size() + (int) cells.stream().map(Cell::onRedis).distinct().count();
     }
 
-    /** A one-line summary. */
+    /** Returns a one-line summary of the plan. */
     String describe() {
         return String.format(
                 Locale.ROOT,
@@ -150,7 +156,7 @@ record Plan(String name, Set<Cell> cells, int rounds, double warmup, double seco
                 minutes());
     }
 
-    /** The approximate duration. */
+    /** Returns the plan's estimated duration, in minutes. */
     double minutes() {
         double total = 0;
         for (List<Cell> cluster : clusters()) {

@@ -12,9 +12,9 @@ public final class RedisServer implements Server {
     private final RedisProcess process;
 
     /**
-     * Starts it.
+     * Starts the redis-server process.
      *
-     * @param folder for its file
+     * @param folder the folder for the append-only file
      * @param appendFsync when to sync the file: always, everysec, no
      */
     public RedisServer(ChildProcesses children, Path folder, String appendFsync) throws IOException {
@@ -23,18 +23,18 @@ public final class RedisServer implements Server {
                 "yes",
                 "--appendfsync",
                 appendFsync,
-                // This runs in a separate process, whose CPU time would not be counted.
+                // Disables AOF rewrites: they run in a child process, whose CPU time would not be counted.
                 "--auto-aof-rewrite-percentage",
                 "0");
         process = new RedisProcess(children, "redis-server", folder, Machine.freePort(), options);
     }
 
-    /** Its version; unknown if it is not on the path. */
+    /** Returns the version of redis-server, or "unknown" if it is not on the PATH. */
     static String version() {
         return Machine.firstLine("redis-server", "--version");
     }
 
-    /** Whether it is installed. */
+    /** Whether redis-server is installed. */
     public static boolean isInstalled() {
         return !version().equals(Machine.UNKNOWN);
     }

@@ -18,9 +18,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures the cells of a plan. One cluster runs at a time, next to a redis-server that syncs as often. Each round
- * measures a load on redis-server and immediately afterwards on Huck, so that both find the machine in the same
- * condition.
+ * Measures the benchmark cases of a plan. One cluster runs at a time, next to a redis-server that syncs as often. Each
+ * round measures a load on redis-server and immediately afterwards on Huck, so that both run under the same conditions
+ * on the host.
  */
 final class Run {
     private static final int NODES = 3;
@@ -36,9 +36,9 @@ final class Run {
     private int round;
 
     /**
-     * Creates a run without starting it.
+     * Creates a runner without starting any server.
      *
-     * @param folder for all data
+     * @param folder the folder for the data of all servers
      * @param withRedis whether to compare with redis-server
      */
     Run(Plan plan, Path folder, ChildProcesses children, Launcher launcher, boolean withRedis) {
@@ -95,7 +95,7 @@ final class Run {
         int[] sizes = cells.stream().mapToInt(Cell::size).distinct().toArray();
         for (int size : sizes) {
             Cell mixed = Cell.BASE.with(Mix.MIXED, null).withSize(size);
-            // Retried, because a new cluster on a busy machine may change its leader.
+            // The warm-up is retried, because a new cluster on a busy host may change its leader.
             Await.retrying(
                     "server to warm up",
                     () -> Generator.run(load(server, mixed, true, 0, seconds / sizes.length), server.watch()));

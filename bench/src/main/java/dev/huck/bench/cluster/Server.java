@@ -5,13 +5,13 @@ import java.io.IOException;
 
 /** The system under test: one server, or a cluster. */
 public interface Server extends AutoCloseable {
-    /** Where to connect at the moment, as {@code host:port}. */
+    /** Returns the address that clients should currently connect to, as {@code host:port}. */
     String address() throws IOException;
 
-    /** Monitors its processes. */
+    /** Returns a monitor for the resource usage of the server's processes. */
     Watch watch() throws IOException;
 
-    /** Stops it. */
+    /** Stops the server's processes. */
     @Override
     void close();
 }

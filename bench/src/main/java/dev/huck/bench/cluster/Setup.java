@@ -37,14 +37,14 @@ public final class Setup {
         return new Launcher(clone, jvmFlags);
     }
 
-    /** An empty folder for all files. */
+    /** Creates an empty folder for all files of the run. */
     public Scratch scratch() throws IOException {
         return new Scratch(directory.toAbsolutePath().resolve("run"));
     }
 
     /**
-     * Everything that affects the results: versions, including {@code commit}, and the machine. Builds the clone if
-     * necessary.
+     * Describes everything that affects the results: the versions, including {@code commit}, and the host. Builds the
+     * Redis clone if necessary.
      */
     public Map<String, String> about(Launcher launcher, Scratch scratch) throws IOException {
         Map<String, String> about = new LinkedHashMap<>();

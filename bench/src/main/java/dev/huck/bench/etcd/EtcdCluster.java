@@ -19,17 +19,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Members of etcd with its default settings. */
+/** A cluster of etcd processes with default settings. */
 final class EtcdCluster implements Server {
     private final ChildProcesses children;
     private final List<Process> members = new ArrayList<>();
     private final List<String> addresses;
 
     /**
-     * Starts the members and waits until one leads.
+     * Starts the etcd members and waits until one of them is the leader.
      *
-     * @param program etcd
-     * @param folder for their data and output
+     * @param program the etcd executable
+     * @param folder the folder for the members' data and output
      */
     EtcdCluster(ChildProcesses children, String program, Path folder, int size) throws IOException {
         this.children = children;

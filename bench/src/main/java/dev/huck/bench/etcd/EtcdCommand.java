@@ -25,7 +25,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code huck-bench etcd}. */
+/** Implements {@code huck-bench etcd}, which compares the write throughput of the coordination service and etcd. */
 @Command(
         name = "etcd",
         description = {
@@ -71,7 +71,7 @@ public final class EtcdCommand implements Callable<Integer> {
             description = "warm-up of the coordinators, by RESP and by HTTP each (default: ${DEFAULT-VALUE})")
     private double settling = 20;
 
-    /** One of the servers, by one of its protocols. */
+    /** A measured cluster together with the protocol through which it receives the load. */
     private record Way(String name, Server server, List<String> all, Mix command) {
         Figures measure(Shape shape, double warmup, double seconds) throws IOException {
             List<String> targets = shape.toAll() ? all : List.of(server.address());
@@ -101,7 +101,7 @@ public final class EtcdCommand implements Callable<Integer> {
                     new Way("coordinator, RESP", huck, huck.addresses(), Mix.KEY_PUT),
                     new Way("coordinator, HTTP", huck, huck.addresses(), Mix.HTTP_PUT));
             for (Way way : ways.subList(1, ways.size())) {
-                // Retried, because new JVMs on a busy machine may be too slow for a leader to stay.
+                // The warm-up is retried, because cold JVMs on a busy host may be too slow to keep a stable leader.
                 Await.retrying("coordinator to warm up", () -> way.measure(new Shape(100, true), 0, settling));
             }
             Table table = new Table("load", "server", "writes/s", "of etcd", "median", "99th percentile", "CPU");
@@ -114,7 +114,7 @@ public final class EtcdCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** All take turns, so that they find the machine in the same condition. */
+    /** Measures the servers in alternation, so that all of them run under the same conditions on the host. */
     private void compare(Shape shape, List<Way> ways, Path data, Table table) throws IOException {
         List<List<Figures>> measured = new ArrayList<>();
         ways.forEach(way -> measured.add(new ArrayList<>()));
@@ -137,7 +137,7 @@ public final class EtcdCommand implements Callable<Integer> {
         }
     }
 
-    /** The median of the rounds' ratios. */
+    /** Returns the median of the per-round throughput ratios. */
     private static double ratio(List<Figures> some, List<Figures> others) {
         List<Double> ratios = new ArrayList<>();
         for (int i = 0; i < some.size(); i++) {

@@ -5,10 +5,10 @@ import dev.huck.bench.load.protocol.Mix;
 import java.util.List;
 
 /**
- * A load as etcd's documentation has it: keys of 8 bytes, values of 256.
+ * A load from etcd's performance documentation, with keys of 8 bytes and values of 256 bytes.
  *
- * @param clients each waits for its reply before it writes again
- * @param toAll whether they use all members in turn, and not only the leader
+ * @param clients the number of clients, each of which waits for its reply before it writes again
+ * @param toAll whether the clients are spread over all members instead of using only the leader
  */
 record Shape(int clients, boolean toAll) {
     static final List<Shape> ALL =
@@ -18,7 +18,9 @@ record Shape(int clients, boolean toAll) {
     private static final int VALUE = 256;
     private static final long KEYS = 100_000;
 
-    /** With up to 100 connections, as at etcd; HTTP/1.1 needs one for each client. */
+    /**
+     * Creates the load with up to 100 connections, as in etcd's benchmark; HTTP/1.1 needs one connection per client.
+     */
     Load load(List<String> targets, Mix command, double warmup, double seconds) {
         int connections = command == Mix.HTTP_PUT ? clients : Math.min(clients, CONNECTIONS);
         return new Load(

@@ -1,6 +1,6 @@
 package dev.huck.bench.load;
 
-/** The start times of operations at a constant rate, whatever happened to earlier ones. */
+/** The scheduled start times of operations at a constant rate, independent of when earlier operations complete. */
 final class Arrivals {
     private final long begin;
     private final double interval;
@@ -8,10 +8,10 @@ final class Arrivals {
     private long end = Long.MAX_VALUE;
 
     /**
-     * Creates the schedule.
+     * Creates a schedule whose first operation is due at {@code begin}.
      *
-     * @param begin in nanoseconds, like all times here
-     * @param rate per second
+     * @param begin the first start time, in nanoseconds like all times in this class
+     * @param rate operations per second
      */
     Arrivals(long begin, double rate) {
         this.begin = begin;
@@ -35,7 +35,7 @@ final class Arrivals {
         return next > end ? Long.MAX_VALUE : next - now;
     }
 
-    /** No operation is scheduled after this time. */
+    /** Ends the schedule: no operation is scheduled after the given time. */
     void end(long time) {
         end = time;
     }

@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Connections that send nothing, never read, or subscribe to a channel. Used by one thread. */
+/**
+ * A group of client connections that stay idle, never read their replies, or subscribe to a channel. Used by one
+ * thread.
+ */
 public final class Audience implements Closeable {
     private static final int SMALLEST = 4 << 10;
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -23,13 +26,13 @@ public final class Audience implements Closeable {
     private final ByteBuffer in = ByteBuffer.allocateDirect(1 << 20);
     private int expected;
 
-    /** Sends one message. */
+    /** Publishes one message. */
     public interface Publication {
         void send() throws IOException;
     }
 
     /**
-     * Creates an empty audience.
+     * Creates a group without connections.
      *
      * @param target host:port of the server
      */
@@ -37,14 +40,14 @@ public final class Audience implements Closeable {
         this.target = target;
     }
 
-    /** Opens connections that say nothing. */
+    /** Opens connections that send nothing. */
     public void connect(int count) throws IOException {
         for (int i = 0; i < count; i++) {
             channels.add(SocketChannel.open(Connection.address(target)));
         }
     }
 
-    /** Opens connections that send this and no more. */
+    /** Opens connections that send the start of a request and then stall. */
     public void connect(int count, String beginning) throws IOException {
         int first = channels.size();
         connect(count);
@@ -53,14 +56,14 @@ public final class Audience implements Closeable {
         }
     }
 
-    /** Opens connections that each ask for a long value many times, and never read. */
+    /** Opens connections that each request a large value many times and never read the replies. */
     public void ask(int count, int questions, int bytes) throws IOException {
         Question.ask(target, "SET", "long", "x".repeat(bytes));
         String request = new String(Requests.encode("GET", "long"), StandardCharsets.US_ASCII).repeat(questions);
         for (int i = 0; i < count; i++) {
             SocketChannel channel = SocketChannel.open();
             channels.add(channel);
-            // What the server has sent must not end in this side's buffers.
+            // A small receive buffer makes the unread replies pile up in the server instead of the client.
             channel.setOption(StandardSocketOptions.SO_RCVBUF, SMALLEST);
             channel.connect(Connection.address(target));
             channel.write(ByteBuffer.wrap(request.getBytes(StandardCharsets.US_ASCII)));
@@ -76,7 +79,7 @@ public final class Audience implements Closeable {
             each.write(ByteBuffer.wrap(request));
             ByteBuffer reply = ByteBuffer.allocate(length);
             while (reply.hasRemaining() && each.read(reply) >= 0) {
-                // It comes in one piece, or in a few.
+                // The confirmation may arrive in several pieces.
             }
         }
     }
@@ -91,11 +94,11 @@ public final class Audience implements Closeable {
     }
 
     /**
-     * Has messages sent, and reads what arrives.
+     * Publishes messages and reads them on all subscribed connections.
      *
-     * @param count how many
-     * @param publication sends one to this audience last
-     * @return the part that arrived, 1 for all
+     * @param count the number of messages
+     * @param publication publishes one message to this group's channel, after any other messages
+     * @return the fraction of the expected bytes that arrived; 1 if all arrived
      */
     public double receive(int count, Publication publication) throws IOException {
         long received = 0;

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * The highest rate that the server can handle: each connection sends a full pipeline, and the next one when all replies
- * have arrived, or, if clients share it, a request after each reply.
+ * Paces a load at the highest rate that the server can handle. Each connection sends a full pipeline, and the next one
+ * when all replies have arrived. A connection that several clients share sends a new request after each reply.
  */
 final class ClosedLoop implements Pace {
     private final List<Connection> connections;
@@ -19,10 +19,10 @@ final class ClosedLoop implements Pace {
     private boolean begun;
 
     /**
-     * Creates the loop for one phase of a run.
+     * Creates the pacer for one phase of a run.
      *
      * @param isShared whether clients share a connection
-     * @param operations after which it ends
+     * @param operations the number of operations after which the phase ends
      */
     ClosedLoop(List<Connection> connections, Selector selector, Language language, boolean isShared, long operations) {
         this.connections = connections;
@@ -66,6 +66,6 @@ final class ClosedLoop implements Pace {
 
     @Override
     public void late(LongConsumer begins) {
-        // Nothing is due before there is room.
+        // In a closed loop no operation is late, because none is due until a pipeline has capacity.
     }
 }

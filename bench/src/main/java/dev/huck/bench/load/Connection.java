@@ -14,7 +14,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to a server, with the scheduled starts of its pending operations. */
+/** The load generator's connection to a server, with the scheduled start times of its pending operations. */
 final class Connection implements Closeable {
     private final String target;
     private final SocketChannel channel;
@@ -22,7 +22,7 @@ final class Connection implements Closeable {
     private final Replies replies;
     /** Requests not sent yet. They count as pending, so a full pipeline always fits. */
     private final ByteBuffer out;
-    /** A ring buffer that starts at {@code first}. */
+    /** The scheduled start times of pending operations, in a ring buffer that starts at {@code first}. */
     private final long[] begins;
 
     private int first;
@@ -56,7 +56,7 @@ final class Connection implements Closeable {
     void call(byte[] bytes) throws IOException {
         ByteBuffer request = ByteBuffer.wrap(bytes);
         while (write(request)) {
-            // It blocks until there is room.
+            // The channel is still in blocking mode, so this loop does not spin.
         }
         ByteBuffer in = ByteBuffer.allocate(1 << 17);
         while (receive(in) == 0) {
@@ -64,27 +64,27 @@ final class Connection implements Closeable {
         }
     }
 
-    /** From now on the selector reports when there is data to read. */
+    /** Switches to non-blocking mode and registers the connection with the selector for reading. */
     void register(Selector selector) throws IOException {
         channel.configureBlocking(false);
         channel.register(selector, SelectionKey.OP_READ, this);
     }
 
-    /** Pending operations. */
+    /** Returns the number of pending operations. */
     int open() {
         return open;
     }
 
-    /** The number of operations that may start. */
+    /** Returns how many more operations fit into the pipeline. */
     int room() {
         return begins.length - open;
     }
 
     /**
-     * Starts an operation, for which there must be room; {@link #flush} sends it.
+     * Starts an operation, for which the pipeline must have a free slot; {@link #flush} sends the request.
      *
-     * @param language encodes it
-     * @param begin its scheduled start, from which its latency is measured
+     * @param language the protocol that encodes the request
+     * @param begin the operation's scheduled start, from which its latency is measured
      */
     void ask(Language language, long begin) {
         begins[(first + open) % begins.length] = begin;
@@ -92,7 +92,7 @@ final class Connection implements Closeable {
         language.next(out);
     }
 
-    /** Sends what it can; returns whether anything is left. */
+    /** Writes as many bytes as the socket accepts, and returns whether any remain unsent. */
     private boolean write(ByteBuffer bytes) throws IOException {
         if (tls != null) {
             return tls.write(channel, bytes);
@@ -101,7 +101,10 @@ final class Connection implements Closeable {
         return bytes.hasRemaining();
     }
 
-    /** Sends what it can, and the rest when the selector reports that there is room. */
+    /**
+     * Writes as many buffered bytes as the socket accepts; the rest is sent when the selector reports the socket as
+     * writable.
+     */
     void flush(Selector selector) throws IOException {
         out.flip();
         boolean isLeft = write(out);

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads the pauses that a JVM logs with {@code -Xlog:gc}, from some moment on. */
+/** Reads the garbage collection pauses that a JVM has logged with {@code -Xlog:gc} since a measurement began. */
 final class GcLog {
     private static final Pattern PAUSE = Pattern.compile("Pause .* (\\d+\\.\\d+)ms$", Pattern.MULTILINE);
 
@@ -23,7 +23,7 @@ final class GcLog {
         begin = Files.size(file);
     }
 
-    /** The pauses since then. */
+    /** Returns the pauses logged since {@link #begin()} was called. */
     GcPauses pauses() throws IOException {
         try (RandomAccessFile log = new RandomAccessFile(file.toFile(), "r")) {
             byte[] since = new byte[(int) (log.length() - begin)];

@@ -32,8 +32,8 @@ public final class Generator implements AutoCloseable {
     private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long MILLI_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     /**
-     * Interval for polling the selector in an open loop. Its own timeouts are whole milliseconds, which would be too
-     * late.
+     * The interval for polling the selector in an open loop. The selector's own timeouts are whole milliseconds, which
+     * is too coarse.
      */
     private static final long NAP_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
@@ -49,7 +49,7 @@ public final class Generator implements AutoCloseable {
     private Pace pace;
     private long answered;
     private long lastAnswer = System.nanoTime();
-    /** Operations scheduled before this belong to the warm-up. */
+    /** Operations scheduled before this time belong to the warm-up. */
     private long since = Long.MAX_VALUE;
 
     private Generator(Load load) throws IOException {
@@ -60,7 +60,7 @@ public final class Generator implements AutoCloseable {
     }
 
     /**
-     * Runs a load.
+     * Runs a load against its targets and returns the measurements.
      *
      * @param watch monitors the server's processes
      * @throws IOException also if there were more than a few error replies, or no replies at all
@@ -134,7 +134,7 @@ public final class Generator implements AutoCloseable {
         }
     }
 
-    /** Starts operations at the load's rate, whatever is pending or late. */
+    /** Starts a new pacer at the load's rate, regardless of pending or late operations. */
     private void begin() {
         pace = load.rate() > 0
                 ? new OpenLoop(connections, selector, language, new Arrivals(System.nanoTime(), load.rate()))
@@ -148,16 +148,16 @@ public final class Generator implements AutoCloseable {
     }
 
     /**
-     * Waits for pending and late operations, because ignoring them would hide the slowest. Those still unanswered at
-     * the end count with their age.
+     * Waits for pending and late operations, because ignoring them would hide the highest latencies. An operation that
+     * is still unanswered at the timeout is recorded with its age as its latency.
      *
-     * @return the number of these
+     * @return the number of unanswered operations
      */
     private long settle(long end) throws IOException {
         pace.end(end);
         do {
             turn(MILLI_NANOS);
-            pace.turn(System.nanoTime()); // Late operations may have found room.
+            pace.turn(System.nanoTime()); // Late operations may fit into a pipeline now.
         } while (isUnderWay() && System.nanoTime() - end < SILENCE_NANOS);
         long before = latencies.getTotalCount();
         long now = System.nanoTime();
@@ -179,7 +179,7 @@ public final class Generator implements AutoCloseable {
         return false;
     }
 
-    /** Starts due operations, and processes replies until a time. */
+    /** Starts due operations, then waits at most the given time for replies and processes them. */
     private void turn(long nanos) throws IOException {
         long now = System.nanoTime();
         pace.turn(now);

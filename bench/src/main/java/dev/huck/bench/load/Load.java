@@ -5,19 +5,20 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A load on a server.
+ * The parameters of a load: its targets, connections, command, keys, duration and rate.
  *
- * @param targets as {@code host:port}, or {@code tls://host:port}; connections use them in turn
- * @param connections in total, for all targets
- * @param pipeline most pending operations per connection
- * @param size of a value, in bytes
+ * @param targets server addresses as {@code host:port} or {@code tls://host:port}; connections are assigned to them
+ *     round-robin
+ * @param connections the total number of connections, over all targets
+ * @param pipeline the maximum number of pending operations per connection
+ * @param size the size of a value, in bytes
  * @param keys number of different keys
  * @param fill whether to set each key once first, so that GETs find it
- * @param warmup seconds that do not count
- * @param seconds that are measured
+ * @param warmup seconds of load before the measurement starts
+ * @param seconds the duration of the measurement
  * @param rate operations started per second, whether or not earlier ones are answered; 0 for as many as the server can
  *     handle: each connection sends a full pipeline, and the next one when all replies have arrived
- * @param consistency of reads if the target is Huck; null to leave it unchanged
+ * @param consistency the read consistency level if the target is Huck; null to leave it unchanged
  */
 public record Load(
         List<String> targets,
@@ -32,7 +33,7 @@ public record Load(
         double rate,
         @Nullable String consistency) {
 
-    /** Checks the ranges. */
+    /** Validates the parameters. */
     public Load {
         targets = List.copyOf(targets);
         require(!targets.isEmpty(), "there is no target");

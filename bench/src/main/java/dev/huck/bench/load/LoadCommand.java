@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code huck-bench load}. */
+/** Implements {@code huck-bench load}, which puts a load on a running server and reports throughput and latency. */
 @Command(
         name = "load",
         description = {
@@ -40,7 +40,7 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(
             names = "--pipeline",
             paramLabel = "N",
-            description = "most pending operations per connection (default: ${DEFAULT-VALUE})")
+            description = "maximum pending operations per connection (default: ${DEFAULT-VALUE})")
     private int pipeline = 16;
 
     @Option(
@@ -77,7 +77,7 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(
             names = "--consistency",
             paramLabel = "low|medium|high",
-            description = "of reads, if the target is Huck (default: the node's own setting)")
+            description = "read consistency, if the target is Huck (default: the node's own setting)")
     private @Nullable String consistency;
 
     @Option(

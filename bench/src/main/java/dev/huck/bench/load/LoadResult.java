@@ -5,13 +5,14 @@ import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The result of a load.
+ * The measured throughput, latency, errors and resource usage of a load.
  *
  * @param perSecond operations answered per second
- * @param latency of an operation
+ * @param latency the latency percentiles of the operations
  * @param errors number of error replies
- * @param firstError text of the first one
- * @param unanswered operations without a reply at the end of the run; each counts with its age at that time
+ * @param firstError the text of the first error reply
+ * @param unanswered the number of operations without a reply at the end of the run; each is recorded with its age as
+ *     its latency
  */
 public record LoadResult(
         Load load,
@@ -22,7 +23,7 @@ public record LoadResult(
         long unanswered,
         Usage usage) {
 
-    /** Percentiles, in microseconds. */
+    /** Latency percentiles, in microseconds. */
     public record Latency(double p50, double p90, double p99, double p999, double max) {
         static Latency of(Histogram nanos) {
             return new Latency(
@@ -34,7 +35,7 @@ public record LoadResult(
         }
     }
 
-    /** A one-line summary. */
+    /** Returns a one-line summary of the result. */
     public String line() {
         StringBuilder line = new StringBuilder(String.format(
                 Locale.ROOT,

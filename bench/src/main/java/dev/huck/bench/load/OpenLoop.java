@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * Operations start at a constant rate, like those of many independent clients. If all pipelines are full, an operation
+ * Starts operations at a constant rate, as many independent clients would. If all pipelines are full, an operation
  * waits, and its latency still counts from its scheduled start.
  */
 final class OpenLoop implements Pace {
@@ -43,7 +43,7 @@ final class OpenLoop implements Pace {
 
     @Override
     public void answered(Connection connection, long now) {
-        // The next turn uses the room that this made.
+        // The next event-loop iteration uses the pipeline slots that these replies freed.
     }
 
     @Override

@@ -8,15 +8,15 @@ interface Pace {
     /** Starts due operations; called repeatedly. */
     void turn(long now) throws IOException;
 
-    /** Replies have arrived on a connection. */
+    /** Called when replies have arrived on a connection. */
     void answered(Connection connection, long now) throws IOException;
 
     /** Nanoseconds until the next operation is due, unless a reply arrives. */
     long quiet(long now);
 
-    /** No more operations become due, except those scheduled before now. */
+    /** Stops scheduling operations; operations scheduled before {@code now} remain due. */
     void end(long now);
 
-    /** Reports the scheduled starts of due operations that found no room. */
+    /** Reports the scheduled start times of due operations that could not start because all pipelines were full. */
     void late(LongConsumer begins);
 }

@@ -20,7 +20,10 @@ final class ProcessMeter {
         begin = processorTime();
     }
 
-    /** CPU time since the start, in microseconds; the operating system counts it in hundredths of a second. */
+    /**
+     * Returns the CPU time since the measurement began, in microseconds; the operating system counts it in hundredths
+     * of a second.
+     */
     double micros() throws IOException {
         return processorTime().minus(begin).toNanos() / 1e3;
     }
@@ -31,14 +34,14 @@ final class ProcessMeter {
                 process.pid(), micros() / operations, megabytes(status, "VmRSS"), megabytes(status, "RssAnon"));
     }
 
-    /** User and system time together: on Linux from {@code /proc/PID/stat}. */
+    /** Returns the process's user plus system CPU time, which on Linux comes from {@code /proc/PID/stat}. */
     private Duration processorTime() throws IOException {
         return process.info()
                 .totalCpuDuration()
                 .orElseThrow(() -> new IOException("can't read the CPU time of process " + process.pid()));
     }
 
-    /** A line such as {@code VmRSS:     1024 kB}. */
+    /** Parses a status line such as {@code VmRSS: 1024 kB}, and returns the value in megabytes. */
     static double megabytes(String status, String name) throws IOException {
         Matcher line = Pattern.compile("^" + name + ":\\s+(\\d+) kB$", Pattern.MULTILINE)
                 .matcher(status);

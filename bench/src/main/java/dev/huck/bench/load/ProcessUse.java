@@ -4,7 +4,7 @@ package dev.huck.bench.load;
  * The resources that a process used.
  *
  * @param micros CPU time per operation
- * @param rssMb memory at the end, including mapped files
- * @param anonymousMb memory without them
+ * @param rssMb resident memory at the end, including mapped files
+ * @param anonymousMb resident memory without mapped files
  */
 public record ProcessUse(long pid, double micros, double rssMb, double anonymousMb) {}

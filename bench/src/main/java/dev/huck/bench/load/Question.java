@@ -11,17 +11,17 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-/** Sends a single command to a server. */
+/** Opens a connection, sends a single command to a server, and returns the reply. */
 public final class Question {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private Question() {}
 
     /**
-     * Sends a command.
+     * Sends a command and waits for its reply.
      *
-     * @param address as {@code host:port}, or {@code tls://host:port}
-     * @return the lines of the reply, without those that contain lengths
+     * @param address the server, as {@code host:port} or {@code tls://host:port}
+     * @return the lines of the reply, without RESP's length lines
      * @throws IOException also if the reply is an error
      */
     public static List<String> ask(String address, String... words) throws IOException {
@@ -29,9 +29,9 @@ public final class Question {
     }
 
     /**
-     * Sends a command that may take long.
+     * Sends a slow command and waits for its reply with a custom timeout.
      *
-     * @param timeout for each part of the reply
+     * @param timeout the timeout for each read of the reply
      */
     public static List<String> ask(Duration timeout, String address, String... words) throws IOException {
         Errors errors = new Errors();

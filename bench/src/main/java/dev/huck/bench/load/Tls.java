@@ -16,20 +16,23 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * TLS on a connection to a target that begins with {@value #PREFIX}. It trusts any certificate: what the server does costs the
- * same.
+ * The client side of TLS on a connection to a target that begins with {@value #PREFIX}. It trusts any certificate,
+ * which does not change the server's work.
  */
 final class Tls {
     static final String PREFIX = "tls://";
 
-    /** More than a record. What it holds always fits into {@link Generator}'s buffer. */
+    /**
+     * The buffer size: larger than a TLS record, and small enough that its decrypted content fits into
+     * {@link Generator}'s buffer.
+     */
     private static final int BYTES = 64 << 10;
 
     private final SSLEngine engine = context().createSSLEngine();
     private final ByteBuffer received = ByteBuffer.allocate(BYTES);
     private ByteBuffer sending = ByteBuffer.allocate(BYTES).limit(0);
 
-    /** Shakes hands on a connection that still blocks. */
+    /** Performs the TLS handshake on a channel that is still in blocking mode. */
     Tls(SocketChannel channel) throws IOException {
         engine.setUseClientMode(true);
         engine.beginHandshake();
@@ -49,7 +52,7 @@ final class Tls {
         }
     }
 
-    /** A new one each time, so that no earlier handshake makes the next one cheaper. */
+    /** Creates a new TLS context for each connection, so that session resumption can't make a handshake cheaper. */
     private static SSLContext context() {
         try {
             SSLContext context = SSLContext.getInstance("TLSv1.3");
@@ -64,7 +67,7 @@ final class Tls {
         return target.startsWith(PREFIX);
     }
 
-    /** A socket for blocking use. */
+    /** Connects a blocking socket to the target, with TLS if the target asks for it. */
     static Socket connect(String target, int timeoutMillis) throws IOException {
         Socket socket = isFor(target) ? context().getSocketFactory().createSocket() : new Socket();
         InetSocketAddress address = Connection.address(target);
@@ -73,7 +76,7 @@ final class Tls {
     }
 
     /**
-     * Encrypts all that there is, and sends what the socket takes.
+     * Encrypts all given bytes, and writes as many as the socket accepts.
      *
      * @return whether anything is left to send
      */
@@ -93,19 +96,19 @@ final class Tls {
     }
 
     /**
-     * Decrypts what has arrived.
+     * Reads from the channel and decrypts all complete TLS records.
      *
-     * @return what {@link SocketChannel#read} has returned: negative at the end
+     * @return the result of {@link SocketChannel#read}: negative at the end of the stream
      */
     int read(SocketChannel channel, ByteBuffer plain) throws IOException {
         int length = channel.read(received);
         while (decrypt(plain)) {
-            // Several records may have come.
+            // Several TLS records may have arrived.
         }
         return engine.isInboundDone() ? -1 : length;
     }
 
-    /** Decrypts a record; returns false if none has arrived whole. */
+    /** Decrypts one TLS record; returns false if no complete record has arrived. */
     private boolean decrypt(ByteBuffer plain) throws IOException {
         received.flip();
         boolean isWhole = engine.unwrap(received, plain).bytesConsumed() > 0;
@@ -113,7 +116,7 @@ final class Tls {
         return isWhole;
     }
 
-    /** Trusts everybody. */
+    /** Accepts every certificate. */
     private static final class Anybody implements X509TrustManager {
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String type) {}

@@ -3,14 +3,14 @@ package dev.huck.bench.load;
 import java.util.List;
 
 /**
- * The resources that a load used.
+ * The CPU time, memory and garbage collection pauses measured during a load.
  *
  * @param generatorMicros CPU time of the load generator per operation
- * @param servers the server's processes
- * @param pauses of their garbage collectors, if there was a log of them
+ * @param servers the resource usage of each server process
+ * @param pauses the garbage collection pauses of each server that has a GC log
  */
 public record Usage(double generatorMicros, List<ProcessUse> servers, List<GcPauses> pauses) {
-    /** Keeps copies. */
+    /** Makes defensive copies of the lists. */
     public Usage {
         servers = List.copyOf(servers);
         pauses = List.copyOf(pauses);

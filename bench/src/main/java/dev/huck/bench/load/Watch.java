@@ -5,17 +5,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Monitors the processes of the server, and the load generator's own. */
+/** Monitors the resource usage of the server's processes and of the load generator's own process. */
 public final class Watch {
     private final ProcessMeter generator = new ProcessMeter(ProcessHandle.current());
     private final List<ProcessMeter> servers = new ArrayList<>();
     private final List<GcLog> logs = new ArrayList<>();
 
     /**
-     * Monitors from {@link #begin} on.
+     * Creates a monitor, which starts measuring when {@link #begin} is called.
      *
-     * @param pids of the servers
-     * @param gcLogs that their JVMs write with {@code -Xlog:gc}
+     * @param pids the process ids of the servers
+     * @param gcLogs the files that the servers' JVMs write with {@code -Xlog:gc}
      */
     public Watch(List<Long> pids, List<Path> gcLogs) throws IOException {
         for (long pid : pids) {
@@ -25,7 +25,7 @@ public final class Watch {
         gcLogs.forEach(log -> logs.add(new GcLog(log)));
     }
 
-    /** Starts to measure. */
+    /** Starts the measurement. */
     public void begin() throws IOException {
         for (GcLog log : logs) {
             log.begin();
@@ -36,7 +36,7 @@ public final class Watch {
         generator.begin();
     }
 
-    /** The resources used since the start, divided by this many operations. */
+    /** Returns the resources used since the measurement began, with CPU time divided by the number of operations. */
     public Usage end(long operations) throws IOException {
         double generatorMicros = generator.micros() / operations;
         List<ProcessUse> processes = new ArrayList<>();

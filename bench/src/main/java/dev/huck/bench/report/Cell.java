@@ -7,12 +7,12 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A server and the load on it.
+ * One benchmark case: a server configuration and the load on it. Reports and JSON files call a benchmark case a cell.
  *
- * @param durability of Huck; for redis-server, the comparable {@code appendfsync}
+ * @param durability Huck's durability level; for redis-server, it selects the comparable {@code appendfsync}
  * @param backend the log store of three nodes of Huck, {@link #RATIS} for that engine, or {@link #REDIS} for one redis-server
- * @param consistency of reads; null without reads, and for redis-server
- * @param size of a value, in bytes
+ * @param consistency the read consistency level; null for loads without reads, and for redis-server
+ * @param size the size of a value, in bytes
  */
 public record Cell(
         Durability durability,
@@ -22,52 +22,52 @@ public record Cell(
         int connections,
         int pipeline,
         int size) {
-    /** The backend of cells that measure redis-server. */
+    /** The backend name of benchmark cases that measure redis-server. */
     public static final String REDIS = "redis-server";
 
-    /** The backend of cells that measure the engine of Apache Ratis, which has its own log. */
+    /** The backend name of benchmark cases that measure the Apache Ratis engine, which has its own log. */
     public static final String RATIS = "ratis";
 
-    /** The base point, from which one factor at a time varies. */
+    /** The base case, from which the other benchmark cases vary one factor at a time. */
     public static final Cell BASE = new Cell(Durability.HIGH, "segment", Mix.SET, null, 50, 16, 100);
 
-    /** The same load on redis-server. */
+    /** Returns the benchmark case with the same load on redis-server. */
     public Cell onRedis() {
         return new Cell(durability, REDIS, command, null, connections, pipeline, size);
     }
 
-    /** The same with another durability. */
+    /** Returns a copy with another durability level. */
     public Cell with(Durability other) {
         return new Cell(other, backend, command, consistency, connections, pipeline, size);
     }
 
-    /** The same with another log store. */
+    /** Returns a copy with another log store. */
     public Cell onBackend(String other) {
         return new Cell(durability, other, command, consistency, connections, pipeline, size);
     }
 
-    /** The same with another command. */
+    /** Returns a copy with another command and read consistency level. */
     public Cell with(Mix other, @Nullable Consistency read) {
         return new Cell(durability, backend, other, read, connections, pipeline, size);
     }
 
-    /** The same with other numbers of connections and pipeline lengths. */
+    /** Returns a copy with another number of connections and another pipeline length. */
     public Cell with(int otherConnections, int otherPipeline) {
         return new Cell(durability, backend, command, consistency, otherConnections, otherPipeline, size);
     }
 
-    /** The same with values of another size. */
+    /** Returns a copy with another value size. */
     public Cell withSize(int other) {
         return new Cell(durability, backend, command, consistency, connections, pipeline, other);
     }
 
-    /** The operation, such as {@code get at medium}. */
+    /** Describes the operation and its read consistency, such as {@code get at medium}. */
     public String question() {
         String name = lower(command);
         return consistency == null ? name : name + " at " + lower(consistency);
     }
 
-    /** The server. */
+    /** Describes the server configuration, such as {@code huck high segment}. */
     public String server() {
         return backend.equals(REDIS) ? REDIS + " " + appendFsync() : "huck " + lower(durability) + " " + backend;
     }
@@ -81,7 +81,7 @@ public record Cell(
         };
     }
 
-    /** A name for people and for the baseline file. */
+    /** Returns the benchmark case's name in reports and in the baseline file. */
     @Override
     public String toString() {
         return server() + ", " + question() + ", " + connections + " x " + pipeline + ", " + size + " B";

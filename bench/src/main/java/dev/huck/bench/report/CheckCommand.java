@@ -13,7 +13,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code huck-bench check}. */
+/**
+ * Implements {@code huck-bench check}, which compares benchmark results with the saved baseline to detect regressions.
+ */
 @Command(
         name = "check",
         description = {

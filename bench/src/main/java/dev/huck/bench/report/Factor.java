@@ -8,9 +8,9 @@ import java.util.Locale;
 import java.util.function.Function;
 
 /**
- * A property in which cells may differ.
+ * A parameter in which benchmark cases may differ, such as durability or pipeline length.
  *
- * @param order of the values, smallest first
+ * @param order sorts benchmark cases by this factor's value, smallest first
  */
 record Factor(String title, Function<Cell, Object> value, Comparator<Cell> order) {
     static final List<Factor> ALL = List.of(
@@ -21,12 +21,12 @@ record Factor(String title, Function<Cell, Object> value, Comparator<Cell> order
             new Factor("pipeline", Cell::pipeline, comparing(Cell::pipeline)),
             new Factor("size", Cell::size, comparing(Cell::size)));
 
-    /** A cell's value, in words. */
+    /** Returns this factor's value in a benchmark case, as text. */
     String of(Cell cell) {
         return value.apply(cell).toString().toLowerCase(Locale.ROOT);
     }
 
-    /** Whether a cell differs from the base in nothing else. */
+    /** Whether a benchmark case equals the base case in all other factors. */
     boolean isVariedAlone(Cell cell) {
         return ALL.stream().filter(other -> !other.equals(this)).allMatch(other -> other.of(cell)
                 .equals(other.of(Cell.BASE)));

@@ -1,6 +1,6 @@
 package dev.huck.bench.report;
 
-/** A round in which a cell could not be measured, with the reason. */
+/** A benchmark case that could not be measured in one round, with the reason. */
 public record Failure(String cell, String reason) {
     @Override
     public String toString() {

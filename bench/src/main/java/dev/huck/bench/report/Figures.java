@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The figures of one round of a cell, or the medians of several.
+ * The metrics of one round of a benchmark case, or their medians over several rounds.
  *
  * @param perSecond operations per second
- * @param p50 latency in microseconds, like the following
+ * @param p50 median latency, in microseconds like the other percentiles and the maximum
  * @param serverMicros CPU time of all server processes per operation
  * @param generatorMicros CPU time of the load generator per operation
  * @param rssMb memory of the largest server process, including mapped files
- * @param anonymousMb memory without them
+ * @param anonymousMb memory of the largest server process, without mapped files
  * @param pauseMillis the longest garbage collection pause; 0 if there is none
  * @param errors number of error replies
  */
@@ -32,7 +32,7 @@ public record Figures(
         double pauseMillis,
         double errors) {
 
-    /** The figures of one run of the load generator. */
+    /** Returns the metrics of one run of the load generator. */
     public static Figures of(LoadResult result) {
         List<ProcessUse> servers = result.usage().servers();
         return new Figures(
@@ -53,7 +53,7 @@ public record Figures(
                 result.errors());
     }
 
-    /** The median of each figure. */
+    /** Returns the median of each metric over several rounds. */
     public static Figures median(List<Figures> rounds) {
         return new Figures(
                 median(rounds, Figures::perSecond),
@@ -70,7 +70,7 @@ public record Figures(
                 median(rounds, Figures::errors));
     }
 
-    /** The median of one figure; for an even number, the mean of the middle two. */
+    /** Returns the median of one metric; for an even number of values, the mean of the middle two. */
     public static <T> double median(List<T> things, ToDoubleFunction<T> figure) {
         double[] sorted = things.stream().mapToDouble(figure).sorted().toArray();
         int middle = sorted.length / 2;

@@ -9,11 +9,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Ratios that later runs must not fall below by more than a tolerance.
+ * The saved performance ratios to redis-server. A later run regresses if one of its ratios is worse by more than the
+ * tolerance.
  *
- * @param tolerance such as 0.2: a fifth less throughput, or a fifth more CPU time
- * @param about the run that they are from
- * @param ratios to redis-server, by cell name
+ * @param tolerance the allowed deterioration; 0.2 allows 20 % less throughput or 20 % more CPU time
+ * @param about describes the run that produced the ratios
+ * @param ratios the ratios to redis-server, by benchmark case name
  */
 record Gate(double tolerance, Map<String, String> about, Map<String, Ratio> ratios) {
     static Gate read(Path file) throws IOException {
@@ -24,7 +25,7 @@ record Gate(double tolerance, Map<String, String> about, Map<String, Ratio> rati
         Results.write(file, this);
     }
 
-    /** The ratios of these results, with the same tolerance. */
+    /** Returns a new baseline with the ratios of these results and the same tolerance. */
     Gate movedTo(Results results) {
         return new Gate(tolerance, results.about(), ratios(results));
     }
@@ -32,7 +33,7 @@ record Gate(double tolerance, Map<String, String> about, Map<String, Ratio> rati
     /**
      * Compares results with the baseline.
      *
-     * @return descriptions of what is worse
+     * @return a description of each regression
      * @throws IOException if there is nothing to compare
      */
     List<String> worse(Results results) throws IOException {
@@ -57,7 +58,7 @@ record Gate(double tolerance, Map<String, String> about, Map<String, Ratio> rati
                 worse.add(cell.name() + ": there is no figure of redis-server to compare with");
             }
         }
-        // If a cell failed in some rounds, the others count.
+        // A benchmark case that failed only in some rounds is judged by its other rounds.
         for (Failure failure : results.failures()) {
             if (ratios.containsKey(failure.cell()) && !now.containsKey(failure.cell())) {
                 worse.add(failure.toString());

@@ -2,12 +2,12 @@ package dev.huck.bench.report;
 
 import java.nio.file.Path;
 
-/** The project's location, which the launcher sets. */
+/** Paths in the project's checkout, whose location the launcher script passes as {@code huck.home}. */
 public final class Home {
     /** The project's folder. */
     public static final Path FOLDER =
             Path.of(System.getProperty("huck.home", ".")).toAbsolutePath().normalize();
-    /** Has a folder for each measured commit. */
+    /** The results folder, with a subfolder for each measured commit. */
     public static final Path RESULTS = FOLDER.resolve(Path.of("target", "bench"));
 
     private Home() {}

@@ -4,15 +4,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The results of a cell.
+ * The results of one benchmark case over all rounds.
  *
- * @param name of the cell
- * @param median over the rounds
- * @param ratio to redis-server: the median of the rounds' ratios, which is more stable than the ratio of the medians;
- *     null for redis-server itself, and without one
+ * @param name the benchmark case's name
+ * @param median the median metrics over the rounds
+ * @param ratio the median of the per-round ratios to redis-server, which is more stable than the ratio of the medians;
+ *     null for redis-server itself, or if redis-server was not measured
  */
 public record Measured(String name, Cell cell, Figures median, @Nullable Ratio ratio, List<Figures> rounds) {
-    /** Keeps a copy. */
+    /** Makes a defensive copy of the rounds. */
     public Measured {
         rounds = List.copyOf(rounds);
     }

@@ -17,7 +17,6 @@ public final class Report {
 
     private final Results results;
 
-    /** Creates a report of some results. */
     public Report(Results results) {
         this.results = results;
     }
@@ -86,7 +85,7 @@ public final class Report {
         return table;
     }
 
-    /** Plots need fonts. If the machine has none, the figures must still be saved. */
+    /** Draws the plots, or skips them if the host has no fonts, so that the results are still saved. */
     private List<String> plots(Path folder) throws IOException {
         try {
             return new Plots(results.cells()).draw(folder);

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The results of a run.
+ * The results of a run of {@code huck-bench cluster}.
  *
- * @param about the machine, versions, and the method
- * @param baselines minimum costs on that machine, by name
- * @param failures what could not be measured, with the reasons
+ * @param about describes the host, the versions and the method
+ * @param baselines the host's minimum costs of disk writes and round trips, by name
+ * @param failures the benchmark cases that could not be measured, with the reasons
  */
 public record Results(
         Map<String, String> about, Map<String, Series> baselines, List<Measured> cells, List<Failure> failures) {
@@ -27,7 +27,7 @@ public record Results(
         return read(file, Results.class);
     }
 
-    /** Writes them as JSON. */
+    /** Writes the results to a file as JSON. */
     public void write(Path file) throws IOException {
         write(file, this);
     }

@@ -4,12 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Rows of text, as Markdown and as HTML. */
+/** A table of text that can be rendered as Markdown or HTML. */
 public final class Table {
     private final List<String> head;
     private final List<List<String>> rows = new ArrayList<>();
 
-    /** A table without rows. */
+    /** Creates a table with these column headings and no rows. */
     public Table(String... head) {
         this.head = List.of(head);
     }
@@ -20,7 +20,7 @@ public final class Table {
         return this;
     }
 
-    /** The whole table; rows added later as {@link #markdown(List)} continue it. */
+    /** Renders the table as Markdown; rows rendered later with {@link #markdown(List)} can be appended to the text. */
     public String markdown() {
         StringBuilder text = new StringBuilder(markdown(head));
         text.append("|").append("---|".repeat(head.size())).append("\n");
@@ -28,7 +28,7 @@ public final class Table {
         return text.toString();
     }
 
-    /** A single row. */
+    /** Renders a single row as Markdown. */
     public static String markdown(List<String> row) {
         return "| " + String.join(" | ", row) + " |\n";
     }

@@ -13,22 +13,25 @@ public final class Tally {
     private final Map<Cell, SortedMap<Integer, Figures>> rounds = new LinkedHashMap<>();
     private final List<Failure> failures = new ArrayList<>();
 
-    /** A cell was measured in a round. */
+    /** Records the metrics of a benchmark case in one round. */
     public void add(int round, Cell cell, Figures figures) {
         rounds.computeIfAbsent(cell, any -> new TreeMap<>()).put(round, figures);
     }
 
-    /** A cell could not be measured in a round. */
+    /** Records that a benchmark case could not be measured in one round. */
     public void failed(Cell cell, String reason) {
         failures.add(new Failure(cell.toString(), reason));
     }
 
-    /** What could not be measured, and why. */
+    /** Returns the failed measurements with their reasons. */
     public List<Failure> failures() {
         return List.copyOf(failures);
     }
 
-    /** All cells that were measured at least once, in the order of their first round. */
+    /**
+     * Returns the results of all benchmark cases that were measured at least once, in the order of their first
+     * measurement.
+     */
     public List<Measured> measured() {
         return rounds.entrySet().stream()
                 .map(entry -> {

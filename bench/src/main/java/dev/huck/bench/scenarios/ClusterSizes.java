@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Clusters of three, five and seven nodes that share this machine. */
+/** Measures the throughput and CPU time of clusters of three, five and seven nodes on this host. */
 final class ClusterSizes implements Scenario {
     @Override
     public String name() {

@@ -8,7 +8,7 @@ import dev.huck.bench.scenarios.stage.Stage;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** Long values with {@code --compression}, compared with the same without it. */
+/** Measures SETs of large values with and without {@code --compression}. */
 final class Compression implements Scenario {
     private static final Sets LONG = Sets.BASE.through(50, 1).of(64 << 10).over(1_000);
 
@@ -29,7 +29,7 @@ final class Compression implements Scenario {
                 .beside(plain.load.usage().serverMicros()));
         findings.accept(Finding.of("written to the leader's log per SET", compressed.logged, "KiB")
                 .beside(plain.logged));
-        findings.accept(Finding.of("sent to its followers per SET", compressed.sent, "KiB")
+        findings.accept(Finding.of("sent to the followers per SET", compressed.sent, "KiB")
                 .beside(plain.sent));
     }
 

@@ -10,18 +10,21 @@ import dev.huck.bench.scenarios.stage.Stage;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** What a crowd of clients that say nothing, stop in the middle of a command or never read does to a healthy one. */
+/**
+ * Measures how thousands of clients that stay idle, stall in the middle of a command or never read affect a healthy
+ * client's latency.
+ */
 final class Crowd implements Scenario {
     private static final int ROUNDS = 5;
-    /** A half of them has sent a half of a command. */
+    /** Half of these clients send nothing, and the other half send an incomplete command. */
     private static final int SILENT = 10_000;
 
     private static final int DEAF = 1_000;
-    /** Each asks for 6 MB, all together for far more than a node may keep. */
+    /** Each non-reading client requests 6 MB, so together they request far more than a node may buffer. */
     private static final int QUESTIONS = 100;
 
     private static final int LENGTH = 64 << 10;
-    /** Files besides connections: libraries, logs, and what the JVM opens. */
+    /** File descriptors needed in addition to the connections: libraries, logs and the JVM's own files. */
     private static final int OTHER_FILES = 500;
 
     private static final int BUDGET_MB = 128;
@@ -63,17 +66,17 @@ final class Crowd implements Scenario {
                             most, Memory.anonymous("", Stage.alone(cluster, 1)).figure());
                 }
             }
-            String them = "%,d clients that stop and %,d that never read".formatted(silent, deaf);
+            String them = "%,d clients that stall and %,d that never read".formatted(silent, deaf);
             findings.accept(Finding.of("p99 of a SET beside " + them, beside.median(), "µs")
                     .beside(before.median())
                     .atMost(2));
-            findings.accept(Finding.of("the same in the ten seconds in which they come", coming.median(), "µs")
+            findings.accept(Finding.of("p99 of a SET just after these clients connect", coming.median(), "µs")
                     .beside(before.median()));
             findings.accept(
                     Finding.of("elections meanwhile", (double) (cluster.leader().stat("term") - term), "")
                             .atMost(0));
-            // Commands that have begun, those in progress, proposals and replies may take a budget each.
-            findings.accept(Finding.of("anonymous memory that they take of the largest node", most - memory, "MB")
+            // Partly received commands, commands in progress, proposals and replies may each use one memory budget.
+            findings.accept(Finding.of("extra anonymous memory of the largest node", most - memory, "MB")
                     .atMost(4 * BUDGET_MB));
         }
     }

@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What TLS costs: two clusters, one with it between clients and nodes and among nodes, take turns. */
+/**
+ * Measures the cost of TLS by alternating between a plain cluster and a cluster that uses TLS for clients and between
+ * nodes.
+ */
 final class Encryption implements Scenario {
     private static final int ROUNDS = 5;
     private static final int VISITS = 200;
@@ -26,7 +29,7 @@ final class Encryption implements Scenario {
         return "tls";
     }
 
-    /** The medians of one of the two. */
+    /** The measurements of one of the two clusters. */
     private static final class Costs {
         private final HuckCluster cluster;
         private final Rounds alone = new Rounds();
@@ -50,7 +53,7 @@ final class Encryption implements Scenario {
             visit.add(visits(cluster));
         }
 
-        /** Processor time of all nodes for a client that connects, asks once and leaves. */
+        /** Returns the CPU time of all nodes for a client that connects, sends one command and disconnects. */
         private static double visits(Server server) throws IOException {
             String address = server.address();
             Watch watch = server.watch();
@@ -90,7 +93,7 @@ final class Encryption implements Scenario {
         return Finding.of(what, with.median(), unit).beside(without.median());
     }
 
-    /** One for all nodes, which is its own authority. */
+    /** Creates one self-signed certificate that all nodes use, also as their certificate authority. */
     private static void makeCertificate(Path certificate, Path key) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -subj /CN=bench -addext subjectAltName=IP:127.0.0.1"

@@ -4,15 +4,16 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A figure that a scenario measured.
+ * A value that a scenario measured, with an optional baseline and goal.
  *
- * @param baseline from the same run; null if there is none
- * @param least the goal: at least this ratio to the baseline, or this figure without a baseline
- * @param most the goal: at most this; infinite, as {@code least} may be, if there is no such goal
+ * @param baseline the comparison value from the same run; null if there is none
+ * @param least the lower goal for the ratio to the baseline, or for the value itself without a baseline; negative
+ *     infinity if there is no lower goal
+ * @param most the upper goal for the ratio or the value; infinite if there is no upper goal
  */
 record Finding(String what, double figure, String unit, @Nullable Double baseline, double least, double most) {
 
-    /** A figure without a goal. */
+    /** Creates a result without a baseline or goal. */
     static Finding of(String what, double figure, String unit) {
         return new Finding(what, figure, unit, null, Double.NEGATIVE_INFINITY, Double.POSITIVE_INFINITY);
     }
@@ -29,7 +30,7 @@ record Finding(String what, double figure, String unit, @Nullable Double baselin
         return new Finding(what, figure, unit, baseline, least, goal);
     }
 
-    /** Its table row, after the scenario's name. */
+    /** Returns the cells of this result's table row that follow the scenario's name. */
     String[] cells() {
         return new String[] {
             what,

@@ -12,15 +12,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A table that grows on standard output and in a file, so that an interrupted run leaves its results. */
+/**
+ * Prints the scenarios' results row by row to standard output and to a file, so that an interrupted run keeps its
+ * results so far.
+ */
 final class Findings {
     private final Path file;
     private boolean incomplete;
 
     /**
-     * Starts a new file.
+     * Replaces the report file and writes the table's heading.
      *
-     * @param about the run
+     * @param about describes the host, the versions and the kind of run
      */
     Findings(Path file, Map<String, String> about) throws IOException {
         this.file = file;

@@ -7,7 +7,7 @@ import dev.huck.bench.scenarios.stage.Stage;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** Three nodes without requests. */
+/** Measures the CPU time and memory of three nodes that receive no requests. */
 final class Idle implements Scenario {
     private static final double CALM_SECONDS = 10;
     private static final double SECONDS = 60;

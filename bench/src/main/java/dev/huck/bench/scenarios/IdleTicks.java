@@ -10,8 +10,9 @@ import java.io.IOException;
 import java.util.function.Consumer;
 
 /**
- * Two idle clusters, measured at the same time. One has a key that expires in a day, so its leader checks each second whether
- * a tick is due. The other's machine wants no ticks.
+ * Measures the CPU cost of ticks with two idle clusters that run at the same time. One cluster has a key that expires
+ * in a day, so its leader checks every second whether a tick is due. The other cluster's state machine requests no
+ * ticks.
  */
 final class IdleTicks implements Scenario {
     private static final double CALM_SECONDS = 30;

@@ -9,12 +9,12 @@ import dev.huck.bench.scenarios.stage.Stage;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** The cost of a SET when the same rate comes through a hundred times as many connections. */
+/** Compares the CPU time per SET with 50 and with 5,000 connections, at the same request rate. */
 final class ManyConnections implements Scenario {
     private static final int ROUNDS = 5;
     private static final int FEW = 50;
     private static final int MANY = 5_000;
-    /** Files besides connections: libraries, logs, and what the JVM opens. */
+    /** File descriptors needed in addition to the connections: libraries, logs and the JVM's own files. */
     private static final int OTHER_FILES = 500;
 
     @Override
@@ -33,7 +33,8 @@ final class ManyConnections implements Scenario {
         try (HuckCluster cluster = stage.cluster(3)) {
             Sets full = Sets.BASE.through(FEW, 1);
             full.settle(cluster, stage.seconds(30));
-            // At a fixed rate: at full load, more connections mean larger batches, which are cheaper.
+            // The rate is fixed, because at full load more connections produce larger batches, which are cheaper per
+            // SET.
             Sets few = full.at(full.run(cluster, stage.seconds(20)).perSecond() / 2);
             Sets many = few.through(MANY, 1);
             for (int i = 0; i < ROUNDS; i++) {

@@ -10,12 +10,14 @@ import dev.huck.bench.scenarios.stage.Stage;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** How much more a SET costs with ten million keys than with a thousand, compared with the same on redis-server. */
+/**
+ * Measures how much more CPU time a SET takes with ten million keys than with a thousand, on Huck and on redis-server.
+ */
 final class ManyKeys implements Scenario {
     private static final int ROUNDS = 5;
     private static final Sets FEW = Sets.BASE.over(1_000);
     private static final long MANY = 10_000_000;
-    /** For three nodes and a redis-server together. */
+    /** The memory per key that three nodes and a redis-server need together. */
     private static final long BYTES_A_KEY = 2_000;
 
     @Override
@@ -33,7 +35,8 @@ final class ManyKeys implements Scenario {
         }
         try (RedisServer redis = stage.redis();
                 HuckCluster huck = stage.largeCluster()) {
-            // Longer than elsewhere, because a JVM that is still warming up would hide the cost of more keys.
+            // The warm-up is longer than in other scenarios, because a JVM that is still getting faster would hide the
+            // cost of more keys.
             FEW.settle(huck, stage.seconds(90));
             Costs few = Costs.measure(stage, FEW, huck, redis);
             many.fill(redis);
@@ -48,11 +51,11 @@ final class ManyKeys implements Scenario {
                             "×")
                     .beside(more.redis() / few.redis())
                     .atMost(1.2));
-            findings.accept(Finding.of("that time", more.huck(), "µs").beside(more.redis()));
+            findings.accept(Finding.of("CPU time per SET", more.huck(), "µs").beside(more.redis()));
         }
     }
 
-    /** CPU time per SET, in microseconds: medians. */
+    /** The median CPU time per SET on Huck and on redis-server, in microseconds. */
     private record Costs(double huck, double redis) {
         static Costs measure(Stage stage, Sets sets, HuckCluster huck, RedisServer redis) throws IOException {
             Rounds ofHuck = new Rounds();

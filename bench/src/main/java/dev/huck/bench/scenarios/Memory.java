@@ -8,7 +8,7 @@ import dev.huck.bench.scenarios.stage.Stage;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** A million values on three nodes. */
+/** Measures the memory that three nodes use for a million values. */
 final class Memory implements Scenario {
     private static final Sets MILLION = Sets.BASE.over(1_000_000);
     private static final double SECONDS = 60;

@@ -8,7 +8,7 @@ import dev.huck.bench.scenarios.stage.Stage;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** A fourth node joins a cluster under load and receives a million keys as a snapshot. */
+/** Measures throughput while a fourth node joins a cluster under load and receives a million keys as a snapshot. */
 final class NewNode implements Scenario {
     @Override
     public String name() {
@@ -31,10 +31,10 @@ final class NewNode implements Scenario {
             cluster.remove(node);
 
             double undisturbed = (before + sets.run(cluster, stage.seconds(20)).perSecond()) / 2;
-            findings.accept(Finding.of("from its start until it votes", joining.perSecond(), "SET/s")
+            findings.accept(Finding.of("while the new node joins", joining.perSecond(), "SET/s")
                     .beside(undisturbed)
                     .atLeast(0.8));
-            findings.accept(Finding.of("how long that takes", joining.seconds(), "s"));
+            findings.accept(Finding.of("time until it is a voter", joining.seconds(), "s"));
         }
     }
 }

@@ -8,7 +8,10 @@ import dev.huck.bench.scenarios.stage.Stage;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** A follower is paused for a minute, like a suspended machine, and then catches up. */
+/**
+ * Measures throughput while a follower is paused for a minute, as if its host were suspended, and while the follower
+ * catches up.
+ */
 final class PausedFollower implements Scenario {
     @Override
     public String name() {
@@ -36,7 +39,7 @@ final class PausedFollower implements Scenario {
             findings.accept(Finding.of("while it catches up", back.perSecond(), "SET/s")
                     .beside(undisturbed)
                     .atLeast(0.8));
-            findings.accept(Finding.of("how long that takes", back.seconds(), "s"));
+            findings.accept(Finding.of("time to catch up", back.seconds(), "s"));
         }
     }
 }

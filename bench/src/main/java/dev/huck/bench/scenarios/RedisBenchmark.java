@@ -11,7 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The default tests of {@code redis-benchmark} with pipelines of 16, on three nodes and on redis-server in turn. */
+/**
+ * Runs the default tests of {@code redis-benchmark} with pipelines of 16, alternating between three Huck nodes and
+ * redis-server.
+ */
 final class RedisBenchmark implements Scenario {
     private static final int ROUNDS = 3;
     private static final String SHORT_REPLIES =
@@ -27,7 +30,7 @@ final class RedisBenchmark implements Scenario {
         try (RedisServer redis = stage.redis();
                 HuckCluster huck = stage.cluster(3)) {
             for (int i = 0; i < (stage.isQuick() ? 1 : 2); i++) {
-                round(stage, huck, new LinkedHashMap<>()); // The JVM compiles.
+                round(stage, huck, new LinkedHashMap<>()); // Warms up the JIT compiler.
             }
             Map<String, Rounds> ofHuck = new LinkedHashMap<>();
             Map<String, Rounds> ofRedis = new LinkedHashMap<>();

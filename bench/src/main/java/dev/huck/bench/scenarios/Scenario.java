@@ -5,17 +5,17 @@ import dev.huck.bench.scenarios.stage.Stage;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** A situation to measure. */
+/** A benchmark of a cluster in one situation, such as a paused follower. */
 interface Scenario {
-    /** Its name for {@code --only}. */
+    /** Returns the name by which {@code --only} selects this scenario. */
     String name();
 
     /**
      * Runs the scenario.
      *
-     * @param stage provides servers and time; everything started there must be closed
-     * @param findings receives each result as soon as it is available, so that none is lost if the next fails
-     * @throws Skipped if this machine is too small for it
+     * @param stage starts servers and scales durations; the scenario must close every server that it starts
+     * @param findings receives each result as soon as it is available, so that a later failure loses no result
+     * @throws Skipped if this host lacks the resources or programs that the scenario needs
      */
     void play(Stage stage, Consumer<Finding> findings) throws IOException;
 }

@@ -20,7 +20,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code huck-bench scenarios}. */
+/**
+ * Implements {@code huck-bench scenarios}, which runs the benchmark scenarios and reports whether they reach their
+ * goals.
+ */
 @Command(
         name = "scenarios",
         description = {
@@ -30,7 +33,7 @@ import picocli.CommandLine.Spec;
             "Prints a table and writes it to target/bench/COMMIT/scenarios.md. The exit code is 1 if a scenario"
                     + " failed; a missed goal is not a failure.",
             "",
-            "Everything it starts listens on loopback only, and ends with it."
+            "All servers that it starts listen on loopback only, and stop when it exits."
         },
         mixinStandardHelpOptions = true,
         version = "huck-bench 0.1")
@@ -54,7 +57,7 @@ public final class ScenariosCommand implements Callable<Integer> {
             new Compression(),
             new ClusterSizes());
 
-    /** The names, for the help. */
+    /** The names of all scenarios, for the {@code --help} text. */
     static final class Names extends ArrayList<String> {
         private static final long serialVersionUID = 1;
 
@@ -74,7 +77,7 @@ public final class ScenariosCommand implements Callable<Integer> {
             description = "scenarios to run (default: all): ${COMPLETION-CANDIDATES}")
     private List<String> only = new Names();
 
-    @Option(names = "--quick", description = "a fifth of the time each, to check that they run")
+    @Option(names = "--quick", description = "run each scenario for a fifth of its time, as a smoke test")
     private boolean quick;
 
     @Mixin

@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** One client that waits for the reply to each SET, compared with the disk and the connection that it waits for. */
+/**
+ * Measures the latency of one client's sequential SETs, and compares it with the host's minimum time for the disk
+ * writes and round trips involved.
+ */
 final class SetLatency implements Scenario {
     private static final int ROUNDS = 5;
 

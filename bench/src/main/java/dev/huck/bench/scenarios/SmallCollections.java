@@ -12,9 +12,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The memory of a million small hashes, lists and sorted sets: a node's heap after a collection, beside what Redis has allocated. */
+/**
+ * Measures the memory for a million small hashes, lists and sorted sets: a node's heap after garbage collection,
+ * compared with the memory that Redis has allocated.
+ */
 final class SmallCollections implements Scenario {
-    /** A prime, by which keys come in no order. */
+    /** A prime stride that shuffles the order of the keys. */
     private static final long STEP = 7919;
 
     @Override

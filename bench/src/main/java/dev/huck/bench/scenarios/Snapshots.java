@@ -8,7 +8,10 @@ import dev.huck.bench.scenarios.stage.Stage;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** A leader that takes one snapshot of a million keys after the other under load, compared with one that takes none. */
+/**
+ * Compares SET latency while the leader continuously takes snapshots of a million keys with the latency without
+ * snapshots.
+ */
 final class Snapshots implements Scenario {
     private static final int ROUNDS = 5;
 
@@ -20,7 +23,7 @@ final class Snapshots implements Scenario {
     @Override
     public void play(Stage stage, Consumer<Finding> findings) throws IOException {
         Sets sets = Sets.BASE.over(1_000_000);
-        // Only those that are requested.
+        // Disables automatic snapshots, so that only the requested snapshots are taken.
         try (HuckCluster cluster = stage.cluster(3, "--snapshot-every", "1000gb")) {
             sets.fill(cluster);
             sets.settle(cluster, stage.seconds(30));
@@ -39,7 +42,7 @@ final class Snapshots implements Scenario {
             findings.accept(Finding.of("99th percentile at half the maximum rate", with.median(), "µs")
                     .beside(without.median())
                     .atMost(2));
-            findings.accept(Finding.of("that rate", most / 2, "SET/s"));
+            findings.accept(Finding.of("half the maximum rate", most / 2, "SET/s"));
             findings.accept(Finding.of("snapshots taken meanwhile", taken, ""));
         }
     }

@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A single node starts, becomes the leader and answers a SET: with an empty log and with a long one. */
+/**
+ * Measures the time until a single node has started, become leader and answered a SET, with an empty log and with a
+ * long log.
+ */
 final class Start implements Scenario {
     private static final int TIMES = 5;
     private static final long WRITES = 1_000_000;
@@ -34,7 +37,7 @@ final class Start implements Scenario {
         findings.accept(
                 Finding.of("first answer, empty log", empty.median(), "s").atMost(0.6));
 
-        // Only the snapshots that are requested.
+        // Disables automatic snapshots, so that a restart replays the whole log.
         try (HuckNode node = stage.node("--snapshot-every", "1000gb")) {
             untilAnswer(node, System.nanoTime());
             long writes = stage.isQuick() ? WRITES / 10 : WRITES;
@@ -55,7 +58,8 @@ final class Start implements Scenario {
     }
 
     /**
-     * Writes at least this many, and returns the number of entries, because commands that arrive together share one.
+     * Sends at least the given number of SETs, and returns the number of log entries. That number is smaller, because
+     * commands that arrive together share an entry.
      */
     private static long write(HuckNode node, long least) throws IOException {
         double seconds = 2;

@@ -8,14 +8,14 @@ import dev.huck.bench.scenarios.stage.Stage;
 import java.io.IOException;
 import java.util.function.Consumer;
 
-/** What clients that only cost something do to others: some that say nothing, and subscribers that never read. */
+/** Measures how idle connections and subscribers that never read affect other clients. */
 final class Strangers implements Scenario {
     private static final int ROUNDS = 5;
     private static final int SILENT = 200;
     private static final int UNDECIDED = 20;
     private static final int SUBSCRIBERS = 1_000;
     private static final int DEAF = 10;
-    /** Together, far more than a node may keep for a client that does not read. */
+    /** These messages add up to far more than a node may buffer for a client that does not read. */
     private static final int MESSAGES = 2_000;
 
     private static final int LENGTH = 64 << 10;
@@ -38,7 +38,7 @@ final class Strangers implements Scenario {
                 before.add(calm.run(cluster, stage.seconds(10)).latency().p99());
                 try (Audience silent = new Audience(cluster.address())) {
                     silent.connect(SILENT);
-                    silent.connect(UNDECIDED, "GET /metr"); // HTTP can't tell yet whether these are its own.
+                    silent.connect(UNDECIDED, "GET /metr"); // Too short to tell HTTP from RESP.
                     beside.add(calm.run(cluster, stage.seconds(10)).latency().p99());
                 }
             }
@@ -68,8 +68,8 @@ final class Strangers implements Scenario {
                             "%")
                     .atLeast(100));
             double after = Memory.anonymous("", Stage.alone(cluster, 1)).figure();
-            // Commands that have begun, those in progress, proposals and replies may take a budget each.
-            findings.accept(Finding.of("anonymous memory that they take of the largest node", after - before, "MB")
+            // Partly received commands, commands in progress, proposals and replies may each use one memory budget.
+            findings.accept(Finding.of("extra anonymous memory of the largest node", after - before, "MB")
                     .atMost(4 * BUDGET_MB));
         }
     }

@@ -13,9 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Many event streams of one node, read by one thread that does little, as it shares the processors with the node. */
+/**
+ * Reads many HTTP event streams from one node. It uses one thread and does little work, because it shares the
+ * processors with the node.
+ */
 final class StreamAudience implements Closeable {
-    /** In the value of each change, and nowhere else: a reader counts changes by it. */
+    /**
+     * A marker that occurs once in each changed value and nowhere else, so that changes can be counted without parsing.
+     */
     private static final char MARK = '~';
 
     private static final long PATIENCE = TimeUnit.SECONDS.toNanos(60);
@@ -27,19 +32,21 @@ final class StreamAudience implements Closeable {
     private final SocketChannel writer;
 
     private int members;
-    /** How many members have heard anything. */
+    /** The number of streams that have received any data. */
     private int begun;
 
     private int changes;
-    /** How many members have seen the newest change. */
+    /** The number of streams that have received the latest change. */
     private int informed;
 
-    /** Whether the node has answered the newest change. */
+    /** Whether the node has answered the write that made the latest change. */
     private boolean isAnswered;
 
-    /** One stream. */
+    /** The progress of one event stream. */
     private static final class Member {
-        /** The newest change that it has, or that was made before it began. */
+        /**
+         * The number of the latest change that this stream has received, or that was made before the stream was opened.
+         */
         int seen;
 
         boolean hasBegun;
@@ -76,7 +83,7 @@ final class StreamAudience implements Closeable {
         }
     }
 
-    /** Opens streams, and waits until all have begun. */
+    /** Opens event streams, and waits until each has received its first data. */
     void join(int streams) throws IOException {
         for (int i = 0; i < streams; i++) {
             SocketChannel stream = open();
@@ -90,12 +97,12 @@ final class StreamAudience implements Closeable {
         }
     }
 
-    /** Opens a stream that nobody ever reads. */
+    /** Opens an event stream that is never read. */
     void joinSilently() throws IOException {
         open();
     }
 
-    /** Makes a change, and returns how many nanoseconds later the last stream had it. */
+    /** Writes a key, and returns the nanoseconds until the last stream has received the change. */
     long change() throws IOException {
         informed = 0;
         isAnswered = false;
@@ -111,7 +118,7 @@ final class StreamAudience implements Closeable {
         return System.nanoTime() - begin;
     }
 
-    /** Only reads, for a while. */
+    /** Reads the streams for the given time without making changes. */
     void idle(long nanos) throws IOException {
         long end = System.nanoTime() + nanos;
         for (long left = nanos; left > 0; left = end - System.nanoTime()) {

@@ -21,7 +21,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** How soon many event streams of one node have a change, and what they cost while nothing changes. */
+/**
+ * Measures how soon a change reaches many event streams of one node, and the streams' CPU cost while nothing changes.
+ */
 @Command(
         name = "streams",
         description =
@@ -29,19 +31,19 @@ import picocli.CommandLine.Spec;
                         + " they cost the node while nothing changes.",
         mixinStandardHelpOptions = true)
 public final class StreamsCommand implements Callable<Integer> {
-    /** In which the node notices that the streams were closed. */
+    /** The time allowed for the node to notice that the streams were closed. */
     private static final long GOODBYE = TimeUnit.SECONDS.toNanos(2);
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
-    @Option(names = "--streams", defaultValue = "5000", description = "how many (${DEFAULT-VALUE})")
+    @Option(names = "--streams", defaultValue = "5000", description = "streams that are read (${DEFAULT-VALUE})")
     private int streams;
 
-    @Option(names = "--silent", defaultValue = "10", description = "more that nobody reads (${DEFAULT-VALUE})")
+    @Option(names = "--silent", defaultValue = "10", description = "extra streams, never read (${DEFAULT-VALUE})")
     private int silent;
 
-    @Option(names = "--changes", defaultValue = "100", description = "after as many for warming up (${DEFAULT-VALUE})")
+    @Option(names = "--changes", defaultValue = "100", description = "changes, plus as many to warm up (${DEFAULT-VALUE})")
     private int changes;
 
     @Option(
@@ -73,7 +75,7 @@ public final class StreamsCommand implements Callable<Integer> {
                     audience.joinSilently();
                 }
                 out.printf("%,d streams are read, %,d are not%n", streams, silent);
-                measure(audience, changes); // the first ones run in code that is not compiled yet
+                measure(audience, changes); // Warms up the JIT compiler.
                 long[] nanos = measure(audience, changes);
                 out.printf(
                         Locale.ROOT,
@@ -91,7 +93,7 @@ public final class StreamsCommand implements Callable<Integer> {
                     double alone = idle(nobody, node);
                     out.printf(
                             Locale.ROOT,
-                            "idle, they cost %.2f %% of a core; the node alone takes %.2f %%%n",
+                            "idle streams cost %.2f %% of a core; the node alone takes %.2f %%%n",
                             together - alone,
                             alone);
                 }
@@ -101,7 +103,7 @@ public final class StreamsCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Returns how much of a core the node uses while nothing changes, in per cent. */
+    /** Returns the percentage of a core that the node uses while nothing changes. */
     private double idle(StreamAudience audience, Process node) throws IOException {
         Duration before = processorTime(node);
         audience.idle(TimeUnit.SECONDS.toNanos(idle));

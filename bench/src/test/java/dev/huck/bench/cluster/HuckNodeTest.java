@@ -62,7 +62,7 @@ class HuckNodeTest {
         return new ChildProcesses(new Scratch(folder.resolve("run")));
     }
 
-    /** A program that says how it was started, and then does nothing. */
+    /** Starts a fake node: a script that records its arguments and then sleeps. */
     private HuckNode node(ChildProcesses children) throws IOException {
         Path program = folder.resolve("clone");
         Files.writeString(program, "#!/bin/sh\necho \"$*\" >> starts\nexec sleep 600\n");

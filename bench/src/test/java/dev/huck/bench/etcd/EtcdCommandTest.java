@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** That a run completes, not how fast it is. */
+/** Checks that the etcd benchmark completes, without checking its speed. */
 class EtcdCommandTest {
     private final StringWriter said = new StringWriter();
     private final PrintWriter out = new PrintWriter(said);

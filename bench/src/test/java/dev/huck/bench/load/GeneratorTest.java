@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class GeneratorTest {
     private static final long STALL_MILLIS = 600;
 
-    /** A run fails if no reply comes in its time, so it has to outlast the pauses of a busy machine. */
+    /** A run fails if it receives no reply, so it must last longer than the pauses of a busy host. */
     private static final double SECONDS = 1.5;
 
     @Test
@@ -47,8 +47,8 @@ class GeneratorTest {
                 return super.reply(command);
             }
         }) {
-            // One operation at a time: only that one saw the stall. But of the 600 that are to begin, 120 were to in
-            // its first half.
+            // Only one operation is in flight during the stall. But 120 of the 600 operations are scheduled in the
+            // stall's first half, and their waiting time must count.
             LoadResult result =
                     run(new Load(List.of(server.address()), 1, 1, Mix.SET, 1, 1, false, 0, SECONDS, 400, null));
             assertTrue(stalled.get());
@@ -62,7 +62,7 @@ class GeneratorTest {
         try (TinyServer server = new TinyServer() {
             @Override
             String reply(List<String> command) {
-                // One client has to wait until the other has written a few times.
+                // The first reply is withheld until the other client has written a few times.
                 return switch (puts.incrementAndGet()) {
                     case 1 -> "";
                     case 5 -> "+OK\r\n+OK\r\n";

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Speaks enough RESP for SET and GET; a thread for each connection. */
+/** A fake server that implements SET and GET over RESP, with one thread per connection. */
 class TinyServer implements AutoCloseable {
     final AtomicLong sets = new AtomicLong();
     final AtomicLong misses = new AtomicLong();
@@ -30,7 +30,7 @@ class TinyServer implements AutoCloseable {
         return server.getInetAddress().getHostAddress() + ":" + server.getLocalPort();
     }
 
-    /** The reply to a command, as bytes on the wire. */
+    /** Returns the RESP-encoded reply to a command. */
     String reply(List<String> command) {
         if (command.get(0).equals("SET")) {
             sets.incrementAndGet();
@@ -73,7 +73,7 @@ class TinyServer implements AutoCloseable {
         }
     }
 
-    /** Of a line such as {@code $12}. */
+    /** Reads the number from a line such as {@code $12}. */
     private static int number(DataInputStream in) throws IOException {
         in.readByte();
         int number = 0;
@@ -93,7 +93,7 @@ class TinyServer implements AutoCloseable {
             try {
                 work.run();
             } catch (IOException e) {
-                // The generator or the test has closed it.
+                // The load generator or the test has closed the socket.
             }
         });
         thread.setDaemon(true);

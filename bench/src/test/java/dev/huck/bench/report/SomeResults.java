@@ -3,7 +3,7 @@ package dev.huck.bench.report;
 import dev.huck.bench.baseline.Series;
 import java.util.Map;
 
-/** Results that no machine has measured. */
+/** Creates made-up benchmark results for tests. */
 final class SomeResults {
     private SomeResults() {}
 
@@ -11,7 +11,10 @@ final class SomeResults {
         return new Figures(perSecond, 1, 2, 3, 4, 5, serverMicros, 1, 50, 40, 0, 0);
     }
 
-    /** One round of the base point, beside a redis-server that does 100 operations in a second at 2 µs each. */
+    /**
+     * Returns one round of the base case, next to a redis-server that handles 100 operations per second at 2 µs of CPU
+     * time each.
+     */
     static Results of(double perSecond, double serverMicros) {
         Tally tally = new Tally();
         tally.add(1, Cell.BASE.onRedis(), figures(100, 2));

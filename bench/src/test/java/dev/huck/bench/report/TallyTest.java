@@ -14,7 +14,7 @@ class TallyTest {
 
     @Test
     void aRatioIsTheMedianOfTheRoundsRatiosAndNotTheRatioOfMedians() {
-        // The machine is ten times slower in the third round, for both.
+        // In the third round the host is ten times slower for both servers.
         round(1, 50, 100);
         round(2, 60, 100);
         round(3, 7, 10);

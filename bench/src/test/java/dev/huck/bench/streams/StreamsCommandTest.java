@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** That a run completes, not how fast it is. */
+/** Checks that the event stream benchmark completes, without checking its speed. */
 class StreamsCommandTest {
     @TempDir
     private Path folder;

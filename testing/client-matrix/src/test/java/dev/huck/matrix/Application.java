@@ -2,19 +2,19 @@ package dev.huck.matrix;
 
 import dev.huck.harness.NodeProcess;
 
-/** Something that people run on Redis. It works from its creation until {@link #finish}. */
+/** A real-world application that uses the cluster as its Redis. It runs from its creation until {@link #finish}. */
 interface Application {
-    /** How much it has done so far. Thread-safe. */
+    /** Returns how many steps the application has completed so far. Thread-safe. */
     long progress();
 
     /**
-     * Ends its work, and asserts that nothing was lost.
+     * Stops the application, and asserts that none of its writes was lost.
      *
-     * @param node shows the data
-     * @return what it has done, for people
+     * @param node the node from which the data is read for verification
+     * @return a human-readable summary of the application's work
      */
     String finish(NodeProcess node) throws Exception;
 
-    /** Frees everything, also after a failure. */
+    /** Releases all resources, also after a failure. */
     void close();
 }

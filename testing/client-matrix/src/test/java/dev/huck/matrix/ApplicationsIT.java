@@ -17,7 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real applications work on three nodes while the leader is killed. Each knows one address, that of another node. */
+/**
+ * Runs real applications against three nodes while the leader is killed. Each application connects only to followers.
+ */
 @Tag("long")
 class ApplicationsIT {
     private static final String PYTHON = "/usr/bin/python3";
@@ -31,8 +33,8 @@ class ApplicationsIT {
     @Test
     @Timeout(240)
     void applicationsLoseNothingWhenTheLeaderIsKilled() throws Exception {
-        // No application may see an error: not by an election that a busy machine causes, nor by one that takes several
-        // rounds.
+        // The timeouts are long so that no application sees an error from a spurious election on a busy host, or from
+        // an election that takes several rounds.
         String options =
                 "--forward --election-timeout-min 2s --election-timeout-max 4s --leader-patience 20s --request-timeout 20s";
         try (ClusterProcesses cluster = new ClusterProcesses(folder, options.split(" ")).grow(3)) {
@@ -40,7 +42,7 @@ class ApplicationsIT {
             try {
                 start(cluster.others(first));
                 awaitWork();
-                // On a busy machine there may have been an election.
+                // On a busy host an election may have moved the leadership, so it is transferred back.
                 for (NodeProcess leader = cluster.awaitLeader(); leader != first; leader = cluster.awaitLeader()) {
                     leader.ask("RAFT", "TRANSFER", first.address());
                 }
@@ -94,7 +96,7 @@ class ApplicationsIT {
         System.out.println("SKIPPED ApplicationsIT, " + name + ": it is not installed; " + remedy);
     }
 
-    /** Waits until each application has done some more. */
+    /** Waits until each application has made further progress. */
     private void awaitWork() throws Exception {
         Map<String, Long> before = new HashMap<>();
         running.forEach((name, application) -> before.put(name, application.progress()));

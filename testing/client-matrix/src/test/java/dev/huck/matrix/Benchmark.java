@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** {@code redis-benchmark} with all its default tests, again and again. It ends at the first error that it gets. */
+/** Repeatedly runs {@code redis-benchmark} with all its default tests. The program exits at its first error reply. */
 final class Benchmark implements Application {
     private static final int REQUESTS = 40;
     private static final int TESTS = 20;
@@ -29,7 +29,10 @@ final class Benchmark implements Application {
         assertEquals(1 + TESTS, lines.size(), lines.toString());
     }
 
-    /** In tests, so that it can be compared with the others'. */
+    /**
+     * Counts redis-benchmark's individual tests rather than its runs, so that progress is comparable with the other
+     * applications'.
+     */
     @Override
     public long progress() {
         return thread.progress() * TESTS;
@@ -39,7 +42,7 @@ final class Benchmark implements Application {
     public String finish(NodeProcess node) throws Exception {
         long runs = thread.stop();
         assertEquals(Long.toString(runs * REQUESTS), node.ask("GET", "counter:__rand_int__"));
-        // Three tests push, and two pop.
+        // Three of redis-benchmark's tests push to the list, and two pop from it.
         assertEquals(runs * REQUESTS, node.ask("LLEN", "mylist"));
         return runs + " runs of " + TESTS + " tests, every INCR and push counted once";
     }

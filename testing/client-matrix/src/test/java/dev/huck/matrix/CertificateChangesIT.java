@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes get new keys and certificates again and again, while each has a client that writes. Each change takes a second, so
- * the build makes three; {@code -Dhuck.certificates=100} makes more.
+ * Repeatedly replaces the TLS keys and certificates of three nodes while a client writes to each node. Each rotation
+ * takes a second, so the default is three rotations; {@code -Dhuck.certificates=100} runs more.
  */
 @Tag("long")
 class CertificateChangesIT {
@@ -61,7 +61,7 @@ class CertificateChangesIT {
         }
     }
 
-    /** On one connection that lasts, and now and then on a new one. */
+    /** Writes on one long-lived connection, and periodically on a new connection. */
     private long write(SecureCluster secure, NodeProcess node) throws Exception {
         String key = "shop:" + node.port();
         long count = 0;
@@ -69,7 +69,7 @@ class CertificateChangesIT {
             while (!over.get()) {
                 for (int i = 0; i < WRITES_A_VISIT; i++) {
                     assertEquals(++count, steady.call("INCR", key));
-                    Thread.sleep(10); // Leaves processor time to the handshakes.
+                    Thread.sleep(10); // Leaves CPU time for the TLS handshakes.
                 }
                 try (Wire visitor = secure.dial(node)) {
                     assertEquals(++count, visitor.call("INCR", key));
@@ -82,7 +82,7 @@ class CertificateChangesIT {
     private static String shown(SecureCluster secure, NodeProcess node) throws IOException {
         try (SSLSocket socket = (SSLSocket) secure.sockets().createSocket(node.host(), node.port())) {
             socket.startHandshake();
-            socket.getSession().invalidate(); // A resumed session would name the certificate that it began with.
+            socket.getSession().invalidate(); // A resumed TLS session would report its original certificate.
             return socket.getSession().getPeerPrincipal().getName();
         }
     }

@@ -21,16 +21,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The clients that people have, through one planned hand-over and the death of one leader. */
+/** Runs popular Redis clients through one leadership transfer and one leader crash. */
 @Tag("long")
 class ClientMatrixIT {
-    /** {@code -Dhuck.clients='Jedis|redis-py'} runs only those. */
+    /** A regular expression that selects the clients to run, such as {@code -Dhuck.clients='Jedis|redis-py'}. */
     private static final String CLIENTS = System.getProperty("huck.clients", ".*");
 
     @TempDir
     Path folder;
 
-    /** How often the lead changed in each phase: once, and more often on a busy machine. */
+    /** The number of new terms in each phase: normally one, but more on a busy host. */
     private long transfers;
 
     private long deaths;
@@ -103,7 +103,10 @@ class ClientMatrixIT {
                 : new ClusterProcesses(folder, "--redirect", variant.toString());
     }
 
-    /** Waits until all clients work, and the first node has led all the time: on a busy machine there are elections. */
+    /**
+     * Waits until all clients have made progress while the first node stayed leader; a busy host can cause spurious
+     * elections.
+     */
     private static void awaitQuiet(ClusterProcesses cluster, NodeProcess first, List<Run> runs) throws Exception {
         long term = -1;
         while (term != term(first)) {
@@ -118,7 +121,7 @@ class ClientMatrixIT {
         }
     }
 
-    /** On a busy machine a transfer may be refused, or take too long. */
+    /** Transfers leadership with retries, because on a busy host a transfer may be refused or time out. */
     private static void handOver(ClusterProcesses cluster, NodeProcess to) throws Exception {
         ClusterProcesses.await("the transfer to " + to.address(), () -> {
             Object reply = cluster.awaitLeader().ask("RAFT", "TRANSFER", to.address());
@@ -130,7 +133,7 @@ class ClientMatrixIT {
         return Long.parseLong(node.stats().getOrDefault("term", "0"));
     }
 
-    /** Waits until each client has pushed this many times, or for half a minute. */
+    /** Waits until each client has pushed the given number of times, for at most 30 seconds. */
     private static void awaitAll(List<Run> runs, int count) throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         for (Run run : runs) {
@@ -138,7 +141,10 @@ class ClientMatrixIT {
         }
     }
 
-    /** Judged by the client that was served soonest, so that one that hangs excuses nothing. */
+    /**
+     * Whether even the client with the shortest write gap saw a long outage. A single hanging client therefore does not
+     * relax the limits.
+     */
     private static boolean isLongOutage(List<Run> runs, Phase phase) {
         return runs.stream()
                 .flatMap(run -> run.writeGap(phase).stream())
@@ -182,7 +188,7 @@ class ClientMatrixIT {
             Limits atKill = Limits.of(run.row, variant, isSlowElection);
             boolean isOnce = atHandOver.isOnce() && atKill.isOnce();
             expectations.add(() -> assertTrue(twice == 0 || !isOnce, name + twice + " done twice"));
-            // What happens in further elections is as after a death.
+            // Each additional election during the transfer may cause as many errors as a leader crash.
             long most = atHandOver.handOverErrors() + atHandOver.killErrors() * (transfers - 1);
             String elections = " in " + transfers + " and " + deaths + " elections";
             expectations.add(() -> assertTrue(

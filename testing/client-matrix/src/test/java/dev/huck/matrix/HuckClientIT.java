@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Huck's own client with nodes in processes of their own. */
+/** Tests Huck's own Java client against nodes that run as separate processes. */
 @Tag("ci")
 class HuckClientIT {
     @TempDir
@@ -64,7 +64,7 @@ class HuckClientIT {
         } finally {
             System.setOut(out);
         }
-        // A logger may say at first where it found its configuration.
+        // The logging framework may first print where it found its configuration.
         String text = printed.toString(StandardCharsets.UTF_8);
         assertTrue(text.endsWith("hello\n2 visitors, the last one counted once\n"), text);
     }

@@ -32,11 +32,11 @@ import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisSentinelClient;
 import redis.clients.jedis.UnifiedJedis;
 
-/** The Java clients, with their defaults unless a caller brings settings. */
+/** Connects the Java Redis clients under test, with their default settings unless the caller passes others. */
 final class JavaClients {
     private final @Nullable Login login;
 
-    /** With TLS and as a user, unless there is no login. */
+    /** Creates a factory whose clients use TLS and authenticate, unless the credentials are null. */
     JavaClients(@Nullable Login login) {
         this.login = login;
     }
@@ -59,7 +59,7 @@ final class JavaClients {
         };
     }
 
-    /** As Lettuce and huck-client take it. */
+    /** Returns a node's URI in the form that Lettuce and huck-client accept. */
     private String uri(String node) {
         return login == null ? "redis://" + node : "rediss://" + login.user() + ":" + login.password() + "@" + node;
     }
@@ -132,7 +132,7 @@ final class JavaClients {
         return config.build();
     }
 
-    /** A cluster's client that tries once; other modes have no such setting, and no need for it. */
+    /** Connects a Jedis cluster client that never retries. Jedis's other modes neither have nor need this setting. */
     Pusher jedisOnce(Mode mode, String key, List<String> nodes) {
         UnifiedJedis jedis = redis.clients.jedis.RedisClusterClient.builder()
                 .nodes(Set.of(HostAndPort.from(nodes.get(0))))
@@ -141,7 +141,10 @@ final class JavaClients {
         return pusher(number -> jedis.rpush(key, number), jedis::close);
     }
 
-    /** By default, the pause before its last attempt may take all that is left of 10 seconds. */
+    /**
+     * Connects a Jedis cluster client that retries for 2 seconds. By default, the pause before its last attempt may
+     * take the rest of 10 seconds.
+     */
     Pusher jedisSoon(Mode mode, String key, List<String> nodes) {
         UnifiedJedis jedis = redis.clients.jedis.RedisClusterClient.builder()
                 .nodes(nodes.stream().map(HostAndPort::from).collect(Collectors.toSet()))
@@ -150,7 +153,10 @@ final class JavaClients {
         return pusher(number -> jedis.rpush(key, number), jedis::close);
     }
 
-    /** By default, a command for a dead node of a cluster waits for that node until its timeout of a minute. */
+    /**
+     * Connects a Lettuce cluster client with a short timeout. By default, a command for a dead node waits for that node
+     * for a minute.
+     */
     Pusher lettuceSoon(Mode mode, String key, List<String> nodes) {
         ClusterClientOptions options = ClusterClientOptions.builder()
                 .timeoutOptions(TimeoutOptions.enabled(Duration.ofSeconds(2)))
@@ -199,7 +205,7 @@ final class JavaClients {
         return redisson(new Config(), mode, key, nodes);
     }
 
-    /** With the settings of docs/redis/clients.md, by which it finds the next leader sooner. */
+    /** Connects Redisson with the settings in docs/redis/clients.md, which make it find a new leader sooner. */
     Pusher redissonSoon(Mode mode, String key, List<String> nodes) throws IOException {
         Config config = new Config();
         if (mode == Mode.CLUSTER) {
@@ -211,7 +217,7 @@ final class JavaClients {
     }
 
     private static void soon(BaseMasterSlaveServersConfig<?> servers) {
-        // It uses a new leader only when it has this many connections: by default 24, each with its handshake.
+        // Redisson uses a new leader only after opening this many connections: by default 24, each with a handshake.
         servers.setMasterConnectionMinimumIdleSize(2);
         servers.setSlaveConnectionMinimumIdleSize(2);
         servers.setTimeout(1_500);

@@ -13,8 +13,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A queue of jobs with its worker, in another program. It adds jobs until its input ends, and then prints {@code stopped}. It prints
- * {@code added N} when a job is acknowledged, {@code done N} when the job's result has come back, and {@code error why}.
+ * A job queue with its worker, running as an external program. The program adds jobs until its input ends, and then
+ * prints {@code stopped}. It prints {@code added N} when a job is acknowledged, {@code done N} when the job's result
+ * has arrived, and {@code error REASON} on an error.
  */
 final class Jobs implements Application {
     private final Process process;

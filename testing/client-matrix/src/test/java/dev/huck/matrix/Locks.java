@@ -13,7 +13,10 @@ import org.redisson.api.RedissonClient;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Config;
 
-/** Clients of Redisson, one for each node, that read a counter and write it back under a lock. It is short if two ever held that. */
+/**
+ * Runs one Redisson client per node, each incrementing a counter by a read and a write under a distributed lock. The
+ * final count is too low if two clients ever held the lock at once.
+ */
 final class Locks implements Application {
     private final List<RedissonClient> clients = new ArrayList<>();
     private final List<Repeated> threads = new ArrayList<>();
@@ -21,7 +24,8 @@ final class Locks implements Application {
     Locks(List<NodeProcess> nodes) {
         for (NodeProcess node : nodes) {
             Config config = new Config();
-            // Redisson repeats a command whose reply is late, and would then hold the lock twice.
+            // The timeout is long because Redisson retries a command whose reply is late, and would then hold the lock
+            // twice.
             config.useSingleServer().setAddress("redis://" + node.address()).setTimeout(30_000);
             RedissonClient client = Redisson.create(config);
             clients.add(client);
@@ -38,7 +42,7 @@ final class Locks implements Application {
         } finally {
             lock.unlock();
         }
-        Thread.sleep(10); // The lock is not fair, so the other one needs a chance.
+        Thread.sleep(10); // The lock is not fair, so this pause lets the other client acquire it.
     }
 
     @Override

@@ -3,10 +3,10 @@ package dev.huck.matrix;
 import java.nio.file.Path;
 
 /**
- * What a client needs on a real network.
+ * The trusted certificate, user name and password with which a client connects to a secured cluster.
  *
- * @param authority the certificate that has issued those of the nodes, in PEM
- * @param trustStore the same for Java, with {@link #STORE_PASSWORD}
+ * @param authority the CA certificate that signed the nodes' certificates, in PEM
+ * @param trustStore the CA certificate as a Java trust store, protected by {@link #STORE_PASSWORD}
  */
 record Login(Path authority, Path trustStore, String user, String password) {
     static final String STORE_PASSWORD = "not-a-secret";

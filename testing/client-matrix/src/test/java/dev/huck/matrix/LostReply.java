@@ -9,10 +9,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A client with certain settings, whose first write is executed while its reply is lost.
+ * A test case in which a client with given settings sends a write that is executed but whose reply is lost.
  *
- * @param settings as in docs/redis/clients.md
- * @param repeats whether it sends the write again by itself, so that it is done twice
+ * @param settings the client's settings, as in docs/redis/clients.md
+ * @param repeats whether the client retries the write automatically, so that the write is executed twice
  */
 record LostReply(Row row, String settings, boolean repeats) {
     private static final String DEFAULTS = "defaults";
@@ -77,14 +77,14 @@ record LostReply(Row row, String settings, boolean repeats) {
     }
 
     /**
-     * Lets it push 1, of which the reply is lost.
+     * Makes the client push the number 1, and drops the reply.
      *
-     * @return what the caller saw
+     * @return "ok", or the error message that the client's caller saw
      */
     String push(String key, String node) throws Exception {
         try (Relay relay = new Relay(node);
                 Pusher client = row.opener().open(row.mode(), key, List.of(relay.address()))) {
-            // Some connect only now.
+            // Some clients connect only on their first command.
             for (int i = 0; i < 10 && !seen(client, 0).equals("ok"); i++) {
                 Thread.sleep(100);
             }

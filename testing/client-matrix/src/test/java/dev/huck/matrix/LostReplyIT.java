@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What docs/redis/clients.md says of each client that repeats writes by itself, and of the settings against that. */
+/**
+ * Checks which clients retry a write after a lost reply, and which settings prevent the retry, as docs/redis/clients.md
+ * describes.
+ */
 @Tag("long")
 class LostReplyIT {
     @TempDir

@@ -5,30 +5,30 @@ import dev.huck.harness.Wire;
 import java.io.IOException;
 import java.util.Locale;
 
-/** How a client finds its way, and what nodes must answer for that. */
+/** How a client finds the node to connect to, and which discovery command the nodes must support for that. */
 enum Mode {
-    /** One address: a node that never leads, and lives on. */
+    /** The client knows one address: a follower that is never killed. */
     PLAIN(""),
-    /** One address: the node that leads at first. */
+    /** The client knows one address: the initial leader. */
     LEADER(""),
     CLUSTER("CLUSTER SLOTS"),
     SENTINEL("SENTINEL get-master-addr-by-name mymaster");
 
-    /** What clients ask then; empty if nothing. */
+    /** The discovery command that clients send in this mode; empty if there is none. */
     private final String question;
 
     Mode(String question) {
         this.question = question;
     }
 
-    /** What nodes answer if they don't know this mode; empty if they do. */
+    /** Returns the node's error message if it does not support this mode, otherwise an empty string. */
     String missing(NodeProcess node) throws IOException {
         return !question.isEmpty() && node.ask((Object[]) question.split(" ")) instanceof Wire.Failure failure
                 ? "nodes answer " + failure.message()
                 : "";
     }
 
-    /** As the programs of other languages call it. */
+    /** Returns the mode's name as the JavaScript and Python client scripts expect it. */
     String word() {
         return this == LEADER ? "plain" : name().toLowerCase(Locale.ROOT);
     }

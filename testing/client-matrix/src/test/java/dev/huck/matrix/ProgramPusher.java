@@ -7,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A client in a program that reads numbers and prints for each {@code ok N} or {@code error N why}. */
+/**
+ * A Redis client in an external program, which reads numbers from its input, pushes each, and prints {@code ok N} or
+ * {@code error N REASON}.
+ */
 final class ProgramPusher implements Pusher {
     private final Process process;
     private final Writer in;

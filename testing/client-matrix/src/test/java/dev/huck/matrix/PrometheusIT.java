@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Prometheus itself reads three nodes, with the files of {@code ops}. Only their addresses and times are changed. */
+/**
+ * Runs a real Prometheus against three nodes, with the configuration files in {@code deploy}. Only the addresses and
+ * intervals in those files are changed.
+ */
 @Tag("long")
 class PrometheusIT {
     private static final Path OPS = Home.resolve("deploy");
@@ -88,7 +91,7 @@ class PrometheusIT {
                 .start();
     }
 
-    /** Each query, with the values that Grafana would put in, gives a number while a client writes. */
+    /** Waits until each dashboard query, with Grafana's variables filled in, returns a number while a client writes. */
     private void awaitPanels(NodeProcess node) throws Exception {
         List<String> queries = Pattern.compile("\"expr\": (\".*\")")
                 .matcher(Files.readString(OPS.resolve("grafana/dashboard.json")))
@@ -117,7 +120,7 @@ class PrometheusIT {
         ClusterProcesses.await(query, () -> values(query).isEmpty() ? null : this);
     }
 
-    /** Empty while Prometheus starts. */
+    /** Returns the values of a Prometheus query; empty while Prometheus is starting. */
     private List<Double> values(String query) throws InterruptedException {
         try {
             return get("query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8))

@@ -1,21 +1,21 @@
 package dev.huck.matrix;
 
-/** A client of the matrix, connected. It appends numbers to a list of its own. */
+/** A connected Redis client under test, which appends numbers to its own list. */
 @FunctionalInterface
 interface Pusher extends AutoCloseable {
     /**
-     * Appends a number, once.
+     * Appends a number to the list with a single call of the client.
      *
-     * @throws Exception what the caller of this client gets to see
+     * @throws Exception the error that the client reports to its caller
      */
     void push(long number) throws Exception;
 
-    /** Whether what it pushed can be looked up; a client that only reads pushes nothing. */
+    /** Whether this client really writes; a read-only client pushes nothing, so its list can't be verified. */
     default boolean writes() {
         return true;
     }
 
-    /** What it complained about since the last call. */
+    /** Returns the warnings that the client has printed since the last call. */
     default String complaints() {
         return "";
     }

@@ -10,16 +10,19 @@ import dev.huck.harness.Home;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Nodes of the clone with the engine of Apache Ratis, started as docs/reference/ratis.md says. */
+/** Starts nodes of the Redis clone with the Apache Ratis engine, as docs/reference/ratis.md describes. */
 public final class RatisNodes {
     private static final Path JARS =
             Home.resolve("modules/engine-ratis/target/app/lib");
-    /** Ratis's port is so much higher than the node's, or lower if that would be one for outgoing connections. */
+    /**
+     * Ratis listens this many ports above the node's port, or below it if the higher port would be in the ephemeral
+     * range.
+     */
     private static final int APART = 10_000;
 
     private RatisNodes() {}
 
-    /** No nodes yet. */
+    /** Creates a cluster that has no nodes yet. */
     public static ClusterProcesses cluster(Path folder) {
         return new ClusterProcesses(
                 folder,

@@ -8,11 +8,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The ways in which people use redis-cli. */
+/** Creates test clients for the different ways of using redis-cli. */
 final class RedisCli {
     private final @Nullable Login login;
 
-    /** With TLS and as a user, unless there is no login. */
+    /** Creates a factory whose clients use TLS and authenticate, unless the credentials are null. */
     RedisCli(@Nullable Login login) {
         this.login = login;
     }
@@ -27,7 +27,7 @@ final class RedisCli {
         return command;
     }
 
-    /** A process for each command, with options. */
+    /** Returns a client that starts a new redis-cli process with these options for each command. */
     Pusher oneShot(String key, String node, String... options) {
         return number -> {
             List<String> command = command(node, options);
@@ -36,20 +36,20 @@ final class RedisCli {
         };
     }
 
-    /** A process for each load of one command. */
+    /** Returns a client that starts a new {@code redis-cli --pipe} process for each command. */
     Pusher pipe(String key, String node) {
         return number -> expect(
                 run(command(node, "--pipe"), "RPUSH " + key + " " + number + "\r\n"), "(?s).*errors: 0, replies: 1");
     }
 
-    /** A process for each time that it lists all keys. */
+    /** Returns a read-only client that lists all keys with a new {@code redis-cli --scan} process each time. */
     Pusher scan(String node) {
         return reading(number -> expect(run(command(node, "--scan"), ""), "(?s)(\\S+\\s*)*"));
     }
 
-    /** One process, which asks once a second. */
+    /** Returns a read-only client that follows one {@code redis-cli --stat} process, which polls once a second. */
     Pusher stat(String node) throws IOException {
-        // It would keep its lines until there are 4 KB of them.
+        // Without line buffering, redis-cli would hold back its output until it has 4 KB.
         List<String> command = new ArrayList<>(List.of("stdbuf", "-oL"));
         command.addAll(command(node, "--stat"));
         Talk talk = new Talk(command);
@@ -75,7 +75,7 @@ final class RedisCli {
         };
     }
 
-    /** One process, to which commands are typed. */
+    /** Returns a client that types all commands into one interactive redis-cli process. */
     Pusher interactive(String key, String node) throws IOException {
         Talk talk = new Talk(command(node));
         return new Pusher() {
@@ -138,7 +138,7 @@ final class RedisCli {
             in.flush();
         }
 
-        /** The next line that says something. */
+        /** Returns the next non-blank line of output. */
         String line() throws IOException {
             String line = out.readLine();
             while (line != null && line.isBlank()) {

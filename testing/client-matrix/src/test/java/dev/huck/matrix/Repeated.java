@@ -5,12 +5,15 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A step that a thread repeats until it is told to stop, or the step fails. */
+/** Repeats a step on a background thread until the task is stopped or the step fails. */
 final class Repeated {
-    /** The progress once it has ended: nobody waits for more, so that {@link #stop} can tell why. */
+    /**
+     * The progress reported after the task has ended. It satisfies every wait for progress, so that the test reaches
+     * {@link #stop}, which throws the failure.
+     */
     static final long ENDED = Integer.MAX_VALUE;
 
-    /** One step; they are numbered from 0. */
+    /** The repeated step, which receives its iteration number, starting at 0. */
     interface Step {
         void run(long number) throws Exception;
     }
@@ -38,7 +41,9 @@ final class Repeated {
         return task.isDone() ? ENDED : count.get();
     }
 
-    /** Lets the current step end, and returns how many there were. Throws what a step has thrown. */
+    /**
+     * Waits for the current step to finish, and returns the number of completed steps. Rethrows the failure of a step.
+     */
     long stop() throws Exception {
         isStopped = true;
         task.get(1, TimeUnit.MINUTES);

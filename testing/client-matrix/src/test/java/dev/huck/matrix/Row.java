@@ -8,19 +8,24 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client in one mode.
+ * One Redis client library in one connection mode: a row of the client matrix.
  *
- * @param program what must be on the path; empty for Java's own
+ * @param program the executable that must be on the PATH; empty for Java clients
  */
 record Row(String client, Mode mode, String program, Opener opener) {
     private static final Path NODE = Path.of("src", "test", "node");
     private static final Path PYTHON = Path.of("src", "test", "python", "push.py");
 
-    /** A client of node-redis for Redis Cluster asks who leads as soon as it can't reach the last leader. */
+    /**
+     * Settings that make node-redis's cluster client refresh the topology as soon as it can't reach the last known
+     * leader.
+     */
     static final String REFRESHES_SOON = "{\"topologyRefreshOnReconnectionAttemptStrategy\":200,"
             + "\"defaults\":{\"socket\":{\"reconnectStrategy\":200}}}";
 
-    /** redis-py 4.3 fails for good when it has to connect anew to ask for the slots; see push.py. */
+    /**
+     * Settings for redis-py 4.3, which fails permanently when it must reconnect to ask for the slot map; see push.py.
+     */
     private static final String KEEPS_SEEDS = "{\"dynamic_startup_nodes\":false}";
 
     /** Connects a client. */
@@ -29,14 +34,17 @@ record Row(String client, Mode mode, String program, Opener opener) {
         Pusher open(Mode mode, String key, List<String> nodes) throws Exception;
     }
 
-    /** All clients; with TLS and as a user, unless there is no login. */
+    /**
+     * Returns the test cases for all clients. The clients use TLS and authenticate, unless the credentials are null.
+     */
     static List<Row> all(Variant variant, @Nullable Login login) {
         JavaClients java = new JavaClients(login);
         RedisCli cli = new RedisCli(login);
         List<Row> rows = new ArrayList<>();
         for (Mode mode : Mode.values()) {
             boolean isCluster = mode == Mode.CLUSTER;
-            // MOVED sends them to the node that is then killed; otherwise they stay with the first leader.
+            // MOVED redirects cluster clients to the node that is later killed; without MOVED they stay connected to
+            // the first leader.
             boolean losesNode = isCluster && variant == Variant.MOVED;
             rows.add(new Row("Jedis", mode, "", losesNode ? java::jedisSoon : java::jedis));
             rows.add(new Row("Lettuce", mode, "", losesNode ? java::lettuceSoon : java::lettuce));
@@ -73,7 +81,7 @@ record Row(String client, Mode mode, String program, Opener opener) {
         return (mode, key, nodes) -> node(login, library, settings, mode, key, nodes);
     }
 
-    /** A client of node's, with settings in JSON. */
+    /** Starts a Node.js client, with settings in JSON. */
     static Pusher node(
             @Nullable Login login, String library, String settings, Mode mode, String key, List<String> nodes)
             throws Exception {
@@ -84,7 +92,7 @@ record Row(String client, Mode mode, String program, Opener opener) {
         return new ProgramPusher(command, login);
     }
 
-    /** Debian's redis-py, with settings in JSON. */
+    /** Starts Debian's redis-py, with settings in JSON. */
     static Pusher python(@Nullable Login login, String settings, Mode mode, String key, List<String> nodes)
             throws Exception {
         List<String> command = new ArrayList<>(List.of("/usr/bin/python3", PYTHON.toString()));
@@ -93,7 +101,7 @@ record Row(String client, Mode mode, String program, Opener opener) {
         return new ProgramPusher(command, login);
     }
 
-    /** Why it can't run on this machine and with this node; empty if it can. */
+    /** Returns why this test case can't run on this host against the given node; empty if it can run. */
     String missing(NodeProcess node) throws Exception {
         String unknown = mode.missing(node);
         if (!unknown.isEmpty()) {

@@ -11,9 +11,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A client at work: it pushes one number after the other, and keeps what its caller saw. */
+/**
+ * Runs one client on its own thread, pushing consecutive numbers, and records the successes and errors that the
+ * client's caller sees.
+ */
 final class Run implements AutoCloseable {
-    /** What happens to the cluster meanwhile. */
+    /** The phases of the test: clients connect, leadership is transferred, and the leader is killed. */
     enum Phase {
         CONNECT,
         HAND_OVER,
@@ -22,7 +25,7 @@ final class Run implements AutoCloseable {
 
     private static final long PAUSE_MILLIS = 50;
 
-    /** What a caller saw in one phase. */
+    /** The successes, errors and longest gap that a client's caller saw in one phase. */
     static final class Seen {
         int done;
         final List<String> errors = new ArrayList<>();
@@ -96,20 +99,20 @@ final class Run implements AutoCloseable {
         if (phase == Phase.CONNECT) {
             complaints += text;
         } else if (!text.isEmpty()) {
-            System.out.print(key + " says: " + text); // Such as why its program has ended.
+            System.out.print(key + " says: " + text); // The output may explain why the client's program has exited.
         }
     }
 
-    /** Begins a phase, maybe once more. */
+    /** Starts or restarts a phase with empty statistics. */
     synchronized void enter(Phase next) {
         phase = next;
         seen.put(next, new Seen());
     }
 
     /**
-     * Waits until it has pushed this many times in this phase.
+     * Waits until the client has pushed the given number of times in the current phase.
      *
-     * @param end when to give up, by {@link System#nanoTime}
+     * @param end the deadline, in terms of {@link System#nanoTime}
      */
     synchronized boolean awaitDone(int count, long end) throws InterruptedException {
         while (seen(phase).done < count) {
@@ -126,7 +129,10 @@ final class Run implements AutoCloseable {
         return seen.computeIfAbsent(in, none -> new Seen());
     }
 
-    /** The longest time between two of its writes in a phase, if it wrote then. */
+    /**
+     * Returns the longest time between two successful writes in a phase; empty if the client wrote nothing in that
+     * phase.
+     */
     synchronized Optional<Duration> writeGap(Phase in) {
         return writes && seen(in).done > 0 ? Optional.of(Duration.ofNanos(seen(in).gapNanos)) : Optional.empty();
     }

@@ -20,7 +20,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Nodes as docs/operations/security.md sets them up: with TLS, both secrets, and a user for the application. */
+/**
+ * Sets up nodes as docs/operations/security.md describes: with TLS, a password, a peer secret, and a user for the
+ * application.
+ */
 final class SecureCluster {
     private static final String ADMIN = "the-password-of-default";
     private static final String NEW_KEY = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes";
@@ -29,7 +32,7 @@ final class SecureCluster {
     private final Path folder;
     private final SSLContext context = SSLContext.getInstance("TLS");
 
-    /** Makes an authority, and one certificate for all nodes. */
+    /** Creates a certificate authority, and one certificate for all nodes. */
     SecureCluster(Path folder) throws Exception {
         this.folder = folder;
         openssl("req -x509 " + NEW_KEY + " -days 2 -subj /CN=nodes -keyout ca.key -out ca.crt");
@@ -48,7 +51,7 @@ final class SecureCluster {
         context.init(null, trust.getTrustManagers(), null);
     }
 
-    /** Replaces the nodes' key and certificate, one after the other. */
+    /** Replaces the nodes' key file and then their certificate file. */
     void issue(String name) throws Exception {
         openssl("req " + NEW_KEY + " -subj /CN=" + name
                 + " -addext subjectAltName=IP:127.0.0.1 -keyout new.key -out new.csr");
@@ -71,7 +74,7 @@ final class SecureCluster {
         return context.getSocketFactory();
     }
 
-    /** No nodes yet. */
+    /** Creates a secured cluster that has no nodes yet. */
     ClusterProcesses cluster(List<String> more) {
         List<String> options = new ArrayList<>(List.of(
                 "--auth=" + ADMIN,
@@ -99,7 +102,7 @@ final class SecureCluster {
         return wire;
     }
 
-    /** Adds the application's user by the very command of the manual. */
+    /** Adds the application's user with the exact command from docs/operations/security.md. */
     void addUser(ClusterProcesses cluster) throws Exception {
         String command = Files.readAllLines(Path.of(System.getProperty("huck.home"), "docs/operations/security.md")).stream()
                 .filter(line -> line.startsWith("ACL SETUSER " + login.user()))

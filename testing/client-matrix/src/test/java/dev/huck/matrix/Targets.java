@@ -6,7 +6,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What callers should notice at most. The table says whether it was so; only {@link Limits} fail a build. */
+/**
+ * The goals for what a client's callers notice when the leader changes. The results table shows whether each client
+ * reached them; only {@link Limits} fail a build.
+ */
 final class Targets {
     static final String TEXT =
             """
@@ -18,7 +21,7 @@ final class Targets {
 
     private Targets() {}
 
-    /** Returns "reached", or what was missed. */
+    /** Returns "reached", or the list of missed goals. */
     static String verdict(Run run, Variant variant, int warnings, int lost) {
         boolean losesNode = followsLeader(run.row, variant);
         Seen kill = run.seen(Phase.KILL);
@@ -41,7 +44,10 @@ final class Targets {
         return (losesNode ? "* " : "  ") + (missed.isEmpty() ? "reached" : "missed: " + String.join(", ", missed));
     }
 
-    /** The others keep their first connection for as long as that node serves them. */
+    /**
+     * Whether a client moves its connection to each new leader. Other clients keep their first connection as long as
+     * that node serves them.
+     */
     private static boolean followsLeader(Row row, Variant variant) {
         return !variant.forwards()
                 || row.client().startsWith("huck-client")

@@ -5,13 +5,19 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** How the nodes of the matrix are set up. {@code -Dhuck.matrix=tls,moved} chooses some, and {@code all} all of them. */
+/**
+ * The node configurations against which the clients are tested. {@code -Dhuck.matrix=tls,moved} selects some variants,
+ * and {@code all} selects every variant.
+ */
 public enum Variant {
-    /** As by default. The only one that runs if none is chosen. */
+    /** Default options, with which followers forward commands. Only this variant runs if none is selected. */
     FORWARD,
-    /** With TLS, and a user who may only do what an application needs. */
+    /** TLS, and a user who has only the permissions that an application needs. */
     TLS,
-    /** The same for Redisson, chosen with it: its many threads and handshakes would starve the others on a small machine. */
+    /**
+     * The TLS variant for Redisson alone, selected together with TLS. Redisson's many threads and handshakes would
+     * starve other clients on a small host.
+     */
     TLS_REDISSON,
     MOVED,
     SENTINEL,
@@ -27,12 +33,12 @@ public enum Variant {
                         .toList();
     }
 
-    /** Whether it is among those that are to run. */
+    /** Whether this variant is selected by {@code -Dhuck.matrix}. */
     public boolean isChosen() {
         return chosen().contains(this);
     }
 
-    /** Whether such nodes are meant for a client. */
+    /** Whether a client test case is run against this variant. */
     boolean suits(Row row) {
         boolean isOwn = row.client().startsWith("huck-client");
         return switch (this) {
@@ -49,7 +55,7 @@ public enum Variant {
         return this == TLS || this == TLS_REDISSON;
     }
 
-    /** Whether a node that does not lead serves its clients all the same. */
+    /** Whether followers forward their clients' commands to the leader instead of redirecting the clients. */
     boolean forwards() {
         return this != MOVED && this != SENTINEL;
     }

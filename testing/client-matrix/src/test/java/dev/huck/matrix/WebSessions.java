@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The commands of Spring Session's indexed repository, through Lettuce: a hash for each session, a key whose expiry announces the
- * session's end, an index by user, and a new id at the login. Every second session is short.
+ * Sends the commands of Spring Session's indexed repository through Lettuce: a hash per session, a key whose expiry
+ * announces the session's end, an index by user, and a new session id at login. Every second session expires quickly.
  */
 final class WebSessions implements Application {
     private static final String SESSION = "spring:session:sessions:";

@@ -11,7 +11,9 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** Committed commands on the clone's data: about 100 thousand keys, each once and in no order. */
+/**
+ * Measures applying committed commands to the Redis clone's data: about 100,000 keys, each once and in shuffled order.
+ */
 @State(Scope.Thread)
 @OperationsPerInvocation(Sets.KEYS)
 public class ApplyBenchmark {
@@ -21,13 +23,13 @@ public class ApplyBenchmark {
     private final Replica replica = new Replica();
     private Snapshot snapshot = replica.capture();
 
-    /** Sets all keys. */
+    /** Populates the store with all keys. */
     @Setup
     public void fill() throws MachineFault {
         replica.apply(sets);
     }
 
-    /** SET of keys that are not there yet: from none to all. */
+    /** Measures SET of new keys, starting from an empty store. */
     @Benchmark
     public long setNew() throws MachineFault {
         Replica empty = new Replica();
@@ -35,14 +37,17 @@ public class ApplyBenchmark {
         return empty.digest();
     }
 
-    /** SET of keys that are there. */
+    /** Measures SET of existing keys. */
     @Benchmark
     public long setExisting() throws MachineFault {
         replica.apply(sets);
         return replica.digest();
     }
 
-    /** The same right after a capture for a snapshot, which costs nothing itself: the writes after it copy what they touch. */
+    /**
+     * Measures SET of existing keys right after a snapshot was captured. The capture itself is free, but later writes
+     * copy the data that they change.
+     */
     @Benchmark
     public long setCaptured() throws MachineFault {
         snapshot.discard();
@@ -50,7 +55,7 @@ public class ApplyBenchmark {
         return setExisting();
     }
 
-    /** GET of keys that are there. */
+    /** Measures GET of existing keys. */
     @Benchmark
     public long get() throws IOException {
         long results = 0;

@@ -6,12 +6,15 @@ import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** What the machine is worth in this run, to compare the other times with. */
+/**
+ * Measures a fixed reference task, so that the other benchmarks' times can be judged against the host's speed in this
+ * run.
+ */
 @State(Scope.Thread)
 public class BaselineBenchmark {
     private final byte[] payload = Sets.entry();
 
-    /** Copies an entry and takes its checksum. */
+    /** Copies a log entry's payload and computes its checksum. */
     @Benchmark
     @OperationsPerInvocation(Sets.TOGETHER)
     public long copy() {

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the JVMs need to be told that measure, beside what this one was told. */
+/** The flags that JMH's forked JVMs need in addition to the flags of this JVM. */
 final class Flags {
     private static final String CHRONICLE = "META-INF/chronicle-jvm.args";
 

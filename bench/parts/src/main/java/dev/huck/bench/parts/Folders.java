@@ -9,16 +9,16 @@ import dev.huck.raft.api.spi.Providers;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Where benchmarks write. */
+/** Creates the temporary folders and logs that benchmarks write to. */
 public final class Folders {
     private Folders() {}
 
-    /** An empty folder; one at a time. */
+    /** Creates an empty folder. The path is always the same, so only one such folder can be in use at a time. */
     public static Scratch empty() throws IOException {
         return new Scratch(Home.FOLDER.resolve(Path.of("target", "bench-parts")));
     }
 
-    /** An empty log in such a folder. */
+    /** Opens an empty log store in a scratch folder. */
     static LogStore log(String provider, Scratch folder, Durability durability) throws IOException {
         return Providers.choose(LogStoreProvider.class, LogStoreProvider::name, provider)
                 .open(folder.folder(), durability);

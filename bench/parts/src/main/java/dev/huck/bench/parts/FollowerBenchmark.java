@@ -10,14 +10,17 @@ import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** The core of a follower: it is sent an entry, writes and acknowledges it, and learns that the one before is committed. */
+/**
+ * Measures a follower's consensus core: it receives an entry, persists and acknowledges it, and learns that the
+ * previous entry is committed.
+ */
 @State(Scope.Thread)
 public class FollowerBenchmark {
     private final Surroundings surroundings = new Surroundings();
     private final byte[] payload = Sets.entry();
     private LogPosition last = surroundings.raft().last();
 
-    /** One entry. */
+    /** Appends one log entry. */
     @Benchmark
     @OperationsPerInvocation(Sets.TOGETHER)
     public long append() {

@@ -8,13 +8,16 @@ import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** The core of a leader of three: commands are proposed together, written, acknowledged by both followers, and committed. */
+/**
+ * Measures the consensus core of a three-node cluster's leader: a batch of commands is proposed, persisted,
+ * acknowledged by both followers, and committed.
+ */
 @State(Scope.Thread)
 public class LeaderBenchmark {
     private final Surroundings surroundings = Surroundings.ofLeader();
     private final List<Command> commands = Sets.commands();
 
-    /** One entry. */
+    /** Commits one log entry. */
     @Benchmark
     @OperationsPerInvocation(Sets.TOGETHER)
     public long commit() {

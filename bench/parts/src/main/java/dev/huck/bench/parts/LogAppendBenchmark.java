@@ -14,17 +14,17 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** A log store that is given an entry, and has to sync it at HIGH. */
+/** Measures appending an entry to a log store, including the sync at durability HIGH. */
 @State(Scope.Thread)
 public class LogAppendBenchmark {
-    /** The front goes as it would after snapshots. */
+    /** The log is compacted to this many entries, as it would be after a snapshot. */
     private static final long KEPT = 5_000;
 
-    /** Name of the provider. */
+    /** The name of the log store provider. */
     @Param({"lmdb", "chronicle"})
     public String log = "";
 
-    /** At MEDIUM a node would sync once a second, too, which is left out here. */
+    /** The durability level. At MEDIUM a real node would also sync once a second, which this benchmark omits. */
     @Param({"HIGH", "MEDIUM", "LOW"})
     public Durability durability = Durability.HIGH;
 
@@ -32,7 +32,7 @@ public class LogAppendBenchmark {
     private Scratch scratch;
     private LogStore store;
 
-    /** Opens an empty one. */
+    /** Opens an empty log store. */
     @Setup
     public void open() throws IOException {
         scratch = Folders.empty();
@@ -40,7 +40,7 @@ public class LogAppendBenchmark {
         store.sync();
     }
 
-    /** One entry. */
+    /** Appends one log entry. */
     @Benchmark
     @OperationsPerInvocation(Sets.TOGETHER)
     public long append() throws IOException {
@@ -55,7 +55,7 @@ public class LogAppendBenchmark {
         return next;
     }
 
-    /** Leaves nothing. */
+    /** Closes the log store and deletes its files. */
     @TearDown
     public void close() throws IOException {
         store.close();

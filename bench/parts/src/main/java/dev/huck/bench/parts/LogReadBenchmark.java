@@ -14,21 +14,21 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** A log store that is read from its front to its end, as at a start or for a follower that lags. */
+/** Measures reading a whole log sequentially, as at startup or for a lagging follower. */
 @State(Scope.Thread)
 public class LogReadBenchmark {
-    /** Name of the provider. */
+    /** The name of the log store provider. */
     @Param({"lmdb", "chronicle"})
     public String log = "";
 
-    /** How the log was opened to be written. */
+    /** The durability level at which the log is written. */
     @Param({"HIGH", "MEDIUM", "LOW"})
     public Durability durability = Durability.HIGH;
 
     private Scratch scratch;
     private LogStore store;
 
-    /** Fills one. */
+    /** Opens a log store and fills it with entries. */
     @Setup
     public void fill() throws IOException {
         scratch = Folders.empty();
@@ -40,14 +40,14 @@ public class LogReadBenchmark {
         store.sync();
     }
 
-    /** All entries. */
+    /** Reads all log entries. */
     @Benchmark
     @OperationsPerInvocation(Sets.KEYS)
     public long read() throws IOException {
         return store.read(1, entry -> true);
     }
 
-    /** Leaves nothing. */
+    /** Closes the log store and deletes its files. */
     @TearDown
     public void close() throws IOException {
         store.close();

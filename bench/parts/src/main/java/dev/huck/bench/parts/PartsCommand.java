@@ -37,14 +37,16 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code huck-bench parts}: a program of its own, as it needs a class path. */
+/**
+ * Runs the JMH benchmarks for {@code huck-bench parts}. It is a separate program because it must run on the class path.
+ */
 @Command(
         name = "huck-bench parts",
         description = {
-            "Measures parts of the engine, the transport and the clone one by one, in JVMs of their own: about 4 minutes.",
+            "Measures each component of the engine, the transport and the clone in a separate JVM: about 4 minutes.",
             "",
-            "Tells what a command costs in each, in time and in memory that is allocated. Writes target/bench/COMMIT/parts.json,"
-                    + " and all that JMH has to say to parts.log beside it."
+            "Reports the time and the allocated memory per command in each component. Writes target/bench/COMMIT/parts.json,"
+                    + " and JMH's full output to parts.log in the same folder."
         },
         mixinStandardHelpOptions = true,
         version = "huck-bench 0.1")
@@ -55,14 +57,14 @@ public final class PartsCommand implements Callable<Integer> {
             arity = "0..1",
             paramLabel = "PATTERN",
             description =
-                    "only those in whose names this regular expression is found, such as Log or 'Apply.set|Apply.get'")
+                    "run only benchmarks whose names contain this regular expression, such as Log or 'Apply.set|Apply.get'")
     private Pattern pattern = Pattern.compile("");
 
-    @Option(names = "--full", description = "longer, and each in three JVMs: about 25 minutes")
+    @Option(names = "--full", description = "run each benchmark longer, and in three JVMs: about 25 minutes")
     private boolean full;
 
     /**
-     * Runs it.
+     * Runs the selected benchmarks and exits.
      *
      * @param arguments see {@code --help}
      */
@@ -110,7 +112,9 @@ public final class PartsCommand implements Callable<Integer> {
         return 0;
     }
 
-    /** Whether there are counters for cycles, cache misses and the like: most virtual machines have none. */
+    /**
+     * Whether {@code perf} can read hardware counters such as cycles and cache misses; most virtual machines have none.
+     */
     private static boolean countsCycles() {
         return Machine.firstLine("perf", "stat", "--log-fd", "1", "-x", ",", "-e", "cycles", "true")
                 .matches("\\d+,.*");
@@ -144,7 +148,7 @@ public final class PartsCommand implements Callable<Integer> {
                 allocated == null ? Double.NaN : allocated.getScore());
     }
 
-    /** As {@code LogAppend.append lmdb HIGH}. */
+    /** Returns the benchmark's short name with its parameters, such as {@code LogAppend.append lmdb HIGH}. */
     private static String name(BenchmarkParams benchmark) {
         StringBuilder name = new StringBuilder(shortened(benchmark.getBenchmark()));
         for (String key : benchmark.getParamsKeys()) {

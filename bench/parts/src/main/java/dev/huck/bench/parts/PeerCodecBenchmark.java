@@ -13,7 +13,9 @@ import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** The message that carries an entry from a leader to a follower, and its checksum. */
+/**
+ * Measures encoding and decoding, with checksum, of the message that carries a log entry from a leader to a follower.
+ */
 @State(Scope.Thread)
 @OperationsPerInvocation(Sets.TOGETHER)
 public class PeerCodecBenchmark {
@@ -27,13 +29,13 @@ public class PeerCodecBenchmark {
             new Append(1, 2, 1, 1, 1, new LogPosition(1, 1), List.of(new LogEntry(2, 1, Sets.entry())), 1));
     private final byte[] frame = PeerCodec.encode(envelope);
 
-    /** By the leader, for each follower. */
+    /** Encodes the message, as the leader does for each follower. */
     @Benchmark
     public byte[] encode() {
         return PeerCodec.encode(envelope);
     }
 
-    /** By the follower. */
+    /** Decodes the message, as a follower does. */
     @Benchmark
     public Envelope decode() throws FrameException {
         return PeerCodec.decode(frame);

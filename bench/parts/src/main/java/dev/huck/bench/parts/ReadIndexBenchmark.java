@@ -6,19 +6,24 @@ import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** The core of a leader of three that makes sure that it leads, before reads are answered. */
+/**
+ * Measures how the consensus core of a three-node cluster's leader confirms its leadership before reads are answered
+ * (ReadIndex).
+ */
 @State(Scope.Thread)
 public class ReadIndexBenchmark {
     private final Surroundings surroundings = Surroundings.ofLeader();
 
-    /** For one read. */
+    /** Confirms leadership for a single read. */
     @Benchmark
     public long alone() {
         surroundings.run(new Event.Read(1));
         return surroundings.readsReady();
     }
 
-    /** For reads that share a round, as those do that have come while one was under way. */
+    /**
+     * Confirms leadership once for a batch of reads, as for reads that arrive while a heartbeat round is in progress.
+     */
     @Benchmark
     @OperationsPerInvocation(Sets.TOGETHER)
     public long shared() {

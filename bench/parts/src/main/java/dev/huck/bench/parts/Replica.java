@@ -17,7 +17,9 @@ import dev.huck.raft.core.service.MachineRunner;
 import java.io.IOException;
 import java.util.List;
 
-/** The clone's data, and what {@link MachineRunner} does around it where no client waits for the replies. */
+/**
+ * Runs commands on the Redis clone's state machine as {@link MachineRunner} does when no client waits for the replies.
+ */
 final class Replica {
     private final CloneMachine machine = new CloneMachine();
     private final ReplicatedPass pass = new ReplicatedPass();
@@ -27,7 +29,7 @@ final class Replica {
     private final Digest digest = new Digest();
     private long index;
 
-    /** Applies entries with these payloads, one after the other. */
+    /** Applies log entries with these payloads in order. */
     void apply(List<byte[]> payloads) throws MachineFault {
         for (byte[] payload : payloads) {
             apply(new LogEntry(++index, 1, payload));
@@ -53,7 +55,7 @@ final class Replica {
         digest.applied(entry);
     }
 
-    /** Runs a read, from its routing on. */
+    /** Routes and executes a read command, and returns a hash of its result. */
     long read(Command command) throws IOException {
         applier.reset();
         machine.command(applier, command);
@@ -71,7 +73,7 @@ final class Replica {
         return machine.snapshot();
     }
 
-    /** Over all that was applied and its results. */
+    /** Returns the digest of all applied entries and their results. */
     long digest() {
         return digest.value();
     }

@@ -7,53 +7,53 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * What all parts are measured with: SETs of 100 bytes, 64 together as they come out of a pipeline of 64, so that what a
- * command costs in each part can be added up.
+ * The workload of all component benchmarks: SETs of 100 bytes in batches of 64, as from a pipeline of 64. With one
+ * shared workload, the costs per command of the components can be added up.
  */
 public final class Sets {
-    /** Commands in an entry, a message and a pipeline. */
+    /** The number of commands in a log entry, a message and a pipeline. */
     public static final int TOGETHER = 64;
 
     private static final int ENTRIES = 1_600;
-    /** About 100 thousand. */
+    /** The number of distinct keys: about 100,000. */
     public static final int KEYS = ENTRIES * TOGETHER;
 
     private static final int VALUE_BYTES = 100;
-    /** Has no divisor in common with the number of keys, so its multiples meet each key once. */
+    /** The stride is coprime with the number of keys, so its multiples visit each key once. */
     private static final int STRIDE = 65_537;
-    /** So that all are as long. */
+    /** Key numbers start here, so that all keys have the same length. */
     private static final long FIRST = 100_000_000_000L;
 
     private Sets() {}
 
-    /** A value. */
+    /** Returns a value of 100 bytes. */
     public static byte[] value() {
         return "v".repeat(VALUE_BYTES).getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** The names of all keys, in no order. */
+    /** Returns the names of all keys, in shuffled order. */
     public static List<String> keys() {
         return IntStream.range(0, KEYS).mapToObj(Sets::key).toList();
     }
 
-    /** Payloads of entries that together set each key once, in no order. */
+    /** Returns payloads of log entries that together set each key once, in shuffled order. */
     public static List<byte[]> entries() {
         return IntStream.range(0, ENTRIES)
                 .mapToObj(entry -> Entries.commands(1, 1, commands(entry)))
                 .toList();
     }
 
-    /** The payload of an entry. */
+    /** Returns the payload of one log entry. */
     public static byte[] entry() {
         return Entries.commands(1, 1, commands());
     }
 
-    /** The commands of an entry. */
+    /** Returns the commands of one log entry. */
     public static List<Command> commands() {
         return commands(0);
     }
 
-    /** The same commands as a client sends them. */
+    /** Returns the commands of one log entry encoded in RESP, as a client sends them. */
     public static byte[] pipeline() {
         StringBuilder requests = new StringBuilder();
         for (Command command : commands()) {

@@ -14,7 +14,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** A snapshot of the clone's data: captured, written with its checksums, synced and published. */
+/** Measures saving a snapshot of the Redis clone's data: capture, writing with checksums, sync and publication. */
 @State(Scope.Thread)
 public class SnapshotBenchmark {
     private final Replica replica = new Replica();
@@ -23,7 +23,7 @@ public class SnapshotBenchmark {
     private SnapshotFiles files;
     private long index;
 
-    /** Sets all keys. */
+    /** Populates the store with all keys. */
     @Setup
     public void fill() throws MachineFault, IOException {
         replica.apply(Sets.entries());
@@ -32,7 +32,7 @@ public class SnapshotBenchmark {
         files = SnapshotFiles.open(disk, 1);
     }
 
-    /** All keys; what it costs is told for each. */
+    /** Saves a snapshot of all keys; the cost is reported per key. */
     @Benchmark
     @OperationsPerInvocation(Sets.KEYS)
     public long save() throws IOException {
@@ -40,7 +40,7 @@ public class SnapshotBenchmark {
                 .length();
     }
 
-    /** Leaves nothing. */
+    /** Closes and deletes the snapshot files. */
     @TearDown
     public void close() throws IOException {
         files.close();

@@ -28,8 +28,8 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 
 /**
- * The core of one voter of three. Disk, machine and the other two do at once and at no cost what it wants of them, and time
- * stands still, so that only the core's own work is measured.
+ * Drives the consensus core of one of three voters. The disk, the state machine and the other two voters respond
+ * instantly and the clock is frozen, so that only the core's own work is measured.
  */
 final class Surroundings {
     static final long SELF = 1;
@@ -41,7 +41,7 @@ final class Surroundings {
     private long now;
     private long readsReady;
 
-    /** Around a follower that has heard of nobody yet. */
+    /** Creates a harness for a follower that knows no leader yet. */
     Surroundings() {
         List<Member> members = LongStream.rangeClosed(1, 3)
                 .mapToObj(id -> new Member(id, "n" + id, "host:" + id, Part.VOTER, Versions.CURRENT))
@@ -58,7 +58,7 @@ final class Surroundings {
         raft = initial.start(Limits.DEFAULT, new SplittableRandom(1), now);
     }
 
-    /** Around a leader. */
+    /** Creates a harness whose core has been elected leader. */
     static Surroundings ofLeader() {
         Surroundings surroundings = new Surroundings();
         while (surroundings.raft.role() != Role.LEADER) {
@@ -72,23 +72,23 @@ final class Surroundings {
         return raft;
     }
 
-    /** How many batches of reads may have been answered so far. */
+    /** Returns how many batches of reads the core has confirmed so far. */
     long readsReady() {
         return readsReady;
     }
 
-    /** Lets something happen, and all that follows from it. */
+    /** Processes an event and all events that result from it. */
     void run(Event event) {
         add(event);
         settle();
     }
 
-    /** Lets something happen in the turn that {@link #settle} begins. */
+    /** Queues an event for the next call of {@link #settle}. */
     void add(Event event) {
         happened.add(event);
     }
 
-    /** Runs turns until there is nothing left to do; what follows from one turn happens in the next. */
+    /** Processes batches of events until none is left; the effects of one batch produce the events of the next. */
     void settle() {
         while (!happened.isEmpty()) {
             while (!happened.isEmpty()) {
@@ -107,7 +107,7 @@ final class Surroundings {
         } else if (effect instanceof Effect.Send send) {
             answer(send.message());
         } else if (effect instanceof Effect.SendAfter send) {
-            answer(send.message()); // The write came before it, and is done.
+            answer(send.message()); // The disk write that this message waits for has already completed.
         } else if (effect instanceof Effect.Apply apply) {
             List<LogEntry> entries = apply.entries();
             happened.add(new Event.Applied(entries.get(entries.size() - 1).index()));
@@ -119,7 +119,7 @@ final class Surroundings {
         }
     }
 
-    /** The others agree to everything. */
+    /** Replies for the other two voters, which accept every append and grant every vote. */
     private void answer(Message message) {
         if (message instanceof Append append) {
             long match = append.previous().index() + append.entries().size();

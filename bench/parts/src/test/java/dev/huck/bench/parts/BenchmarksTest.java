@@ -13,7 +13,7 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 
 @Tag("long")
 class BenchmarksTest {
-    /** In this JVM and once each: it says nothing about how fast they are. */
+    /** Runs each benchmark once in this JVM, without checking its speed. */
     @Test
     void eachBenchmarkRuns() throws RunnerException {
         System.setProperty("jmh.ignoreLock", "true");

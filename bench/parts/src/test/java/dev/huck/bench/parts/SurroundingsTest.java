@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import org.junit.jupiter.api.Test;
 
-/** That the core does in them what is to be measured. */
+/** Checks that the consensus core really does the work that the benchmarks claim to measure. */
 class SurroundingsTest {
     @Test
     void aLeaderCommitsAndAppliesEachProposal() {
         LeaderBenchmark leader = new LeaderBenchmark();
         long before = leader.commit();
-        for (int i = 1; i <= 20_000; i++) { // Long enough for snapshots, behind which the log is cut.
+        for (int i = 1; i <= 20_000; i++) { // Runs long enough to trigger snapshots and log compaction.
             assertEquals(before + i, leader.commit());
         }
     }

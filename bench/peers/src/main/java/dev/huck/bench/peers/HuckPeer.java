@@ -16,7 +16,7 @@ import dev.huck.raft.api.Snapshot;
 import java.io.DataInput;
 import java.io.IOException;
 
-/** Huck as its README embeds it, with defaults but for the log store. */
+/** A Huck node embedded as the README shows, with default options except for the log store. */
 final class HuckPeer implements Peer {
     private final int members;
     private final Node node;

@@ -2,7 +2,7 @@ package dev.huck.bench.peers;
 
 import java.io.IOException;
 
-/** What is compared. */
+/** The Raft libraries, with their log stores, that the benchmark compares. */
 enum Library {
     HUCK_LMDB("huck lmdb"),
     HUCK_CHRONICLE("huck chronicle"),
@@ -21,7 +21,7 @@ enum Library {
         return this == HUCK_LMDB || this == HUCK_CHRONICLE;
     }
 
-    /** Starts a node in this process. */
+    /** Starts a node of this library in this process. */
     Peer open(Seat seat, Sum sum) throws IOException {
         return switch (this) {
             case HUCK_LMDB -> new HuckPeer("lmdb", seat, sum);
@@ -33,7 +33,7 @@ enum Library {
         };
     }
 
-    /** As it is called on the command line and in the table. */
+    /** Returns the library's name as used on the command line and in the results table. */
     @Override
     public String toString() {
         return title;

@@ -8,7 +8,9 @@ import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps this many commands under way at a node, from a thread of its own, as an application would. */
+/**
+ * Keeps a fixed number of commands in flight at a node, submitting them from its own thread as an application would.
+ */
 final class Load {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final double MICRO = 1e3;
@@ -28,7 +30,7 @@ final class Load {
         this.outstanding = outstanding;
     }
 
-    /** Submits for so long, and waits until all is answered. */
+    /** Submits commands for the given time, then waits until all of them are answered. */
     Served run(long nanos) {
         long begin = System.nanoTime();
         while (System.nanoTime() - begin < nanos && failure.get() == null) {
@@ -64,7 +66,7 @@ final class Load {
         });
     }
 
-    /** Waits until no more than this many are under way, or the time has come. */
+    /** Waits until at most the given number of commands is in flight, or the deadline has passed. */
     private void awaitAnswers(int underWay, long deadline) {
         while (sent - answered.get() > underWay) {
             waiting = true;

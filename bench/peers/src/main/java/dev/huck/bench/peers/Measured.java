@@ -1,11 +1,11 @@
 package dev.huck.bench.peers;
 
 /**
- * What a cluster did under a load.
+ * The throughput, latency and CPU time of a cluster under one load.
  *
- * @param perSecond commands
- * @param p50 median of how long one took, in microseconds
- * @param p99 the 99th percentile
- * @param processorMicros processor time of all three nodes for a command, with what the load itself costs
+ * @param perSecond commands per second
+ * @param p50 median latency of a command, in microseconds
+ * @param p99 99th percentile of the latency, in microseconds
+ * @param processorMicros CPU time of all three nodes per command, including the cost of generating the load
  */
 record Measured(double perSecond, double p50, double p99, double processorMicros) {}

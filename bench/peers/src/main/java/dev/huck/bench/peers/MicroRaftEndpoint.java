@@ -3,9 +3,9 @@ package dev.huck.bench.peers;
 import io.microraft.RaftEndpoint;
 
 /**
- * Names a node.
+ * Identifies a MicroRaft node.
  *
- * @param number as that of its seat
+ * @param number the node's index in the cluster
  */
 record MicroRaftEndpoint(int number) implements RaftEndpoint {
     @Override

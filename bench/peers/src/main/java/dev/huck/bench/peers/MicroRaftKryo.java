@@ -23,11 +23,14 @@ import java.util.Collection;
 import java.util.List;
 import org.objenesis.strategy.StdInstantiatorStrategy;
 
-/** Knows how MicroRaft's own classes are written. Those that travel often have numbers in place of names. */
+/**
+ * Configures Kryo to serialize MicroRaft's classes. Frequently sent classes are registered, so they are written with a
+ * number instead of their name.
+ */
 final class MicroRaftKryo {
     private MicroRaftKryo() {}
 
-    /** For one thread. */
+    /** Creates a Kryo instance, which only one thread may use. */
     @SuppressWarnings("rawtypes")
     static Kryo create() {
         Kryo kryo = new Kryo() {
@@ -60,7 +63,7 @@ final class MicroRaftKryo {
         return kryo;
     }
 
-    /** Some of MicroRaft's collections can't be changed, so they can't be read as what they were. */
+    /** Reads every collection as an {@code ArrayList}, because Kryo can't fill MicroRaft's immutable collections. */
     private static final class Lists extends CollectionSerializer<Collection<?>> {
         @Override
         protected Collection<?> create(Kryo kryo, Input input, Class<? extends Collection<?>> type, int size) {

@@ -14,11 +14,11 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * MicroRaft with its store on SQLite, which syncs, or with none: then log, term and vote are in memory alone, and nothing is
- * left of a node that stops.
+ * A MicroRaft node with its SQLite store, which syncs, or without a store. Without a store, the log, term and vote are
+ * only in memory and are lost when the node stops.
  *
- * <p>It has no transport and no serializer of its own: see {@link MicroRaftTransport}. Its documentation on configuration
- * asks for nothing that its defaults do not have at this load: up to 5,000 entries may wait, and 1,000 travel together.
+ * <p>MicroRaft ships no transport and no serializer: see {@link MicroRaftTransport}. Its configuration guide suggests
+ * no change to the defaults for this load: up to 5,000 pending entries, and 1,000 entries per message.
  */
 final class MicroRaftPeer implements Peer {
     private final MicroRaftEndpoint self;

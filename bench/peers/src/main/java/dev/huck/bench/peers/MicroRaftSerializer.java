@@ -11,7 +11,7 @@ import io.microraft.model.persistence.RaftEndpointPersistentState;
 import io.microraft.model.persistence.RaftTermPersistentState;
 import io.microraft.persistence.RaftStoreSerializer;
 
-/** Writes what MicroRaft's store keeps. */
+/** Serializes the objects that MicroRaft's store persists. */
 final class MicroRaftSerializer implements RaftStoreSerializer {
     private static final int BUFFER = 256;
 
@@ -48,7 +48,7 @@ final class MicroRaftSerializer implements RaftStoreSerializer {
         return new Any<>();
     }
 
-    /** Only ever called on the node's thread. */
+    /** Serializes any object with Kryo. Called only on the node's thread. */
     private final class Any<T> implements Serializer<T> {
         @Override
         public byte[] serialize(T element) {

@@ -33,14 +33,15 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * What MicroRaft leaves to those who embed it: messages between nodes. Over one connection each way, written by Kryo on the
- * connection's own thread, so that the node's thread, which is what limits MicroRaft, has as little to do as possible.
+ * Carries messages between MicroRaft nodes, which MicroRaft leaves to the application. There is one connection in each
+ * direction. Kryo serializes on the connection's thread, to keep work off the node's thread, which is MicroRaft's
+ * bottleneck.
  */
 final class MicroRaftTransport implements Transport {
     private static final int LENGTH_BYTES = 4;
     private static final int BUFFER = 1 << 16;
 
-    /** Huck's transport uses the same where it can. */
+    /** Huck's transport also uses epoll where it is available. */
     private static final boolean EPOLL = Epoll.isAvailable();
 
     private final EventLoopGroup threads =
@@ -52,7 +53,7 @@ final class MicroRaftTransport implements Transport {
         this.ports = ports;
     }
 
-    /** Hands what others send to the node. */
+    /** Listens on a port and passes incoming messages to the node. */
     void listen(int port, RaftNode node) {
         new ServerBootstrap()
                 .group(threads)
@@ -70,7 +71,7 @@ final class MicroRaftTransport implements Transport {
                 .syncUninterruptibly();
     }
 
-    /** What is sent before there is a connection is lost, and MicroRaft sends it again. */
+    /** A message sent before the connection is established is lost, and MicroRaft sends it again. */
     @Override
     public void send(RaftEndpoint target, RaftMessage message) {
         ChannelFuture link = links.compute(

@@ -2,22 +2,22 @@ package dev.huck.bench.peers;
 
 import org.jspecify.annotations.Nullable;
 
-/** A node of some library, embedded in this process and one of three. It runs until the process ends. */
+/** One of three nodes of a Raft library, embedded in this process. The node runs until the process ends. */
 interface Peer {
-    /** Takes what became of a command. */
+    /** Receives the outcome of a submitted command. */
     @FunctionalInterface
     interface Answer {
         /**
-         * It is applied, or has failed. Called on a thread of the library's.
+         * Called on one of the library's threads when the command has been applied or has failed.
          *
-         * @param failure null if it is applied
+         * @param failure the error message, or null if the command was applied
          */
         void arrived(@Nullable String failure);
     }
 
-    /** Whether it leads, and all three belong to its cluster. */
+    /** Whether this node is the leader and all three nodes belong to its cluster. */
     boolean leads();
 
-    /** Has a command replicated and applied to the {@link Sum}; only where the node leads. */
+    /** Replicates a command and applies it to the {@link Sum}. Call this only on the leader. */
     void submit(byte[] command, Answer answer);
 }

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Three nodes of one library, each in a process of its own. */
+/** Three nodes of one Raft library, each in its own process. */
 final class PeerCluster implements AutoCloseable {
     private static final int NODES = 3;
 
@@ -43,7 +43,7 @@ final class PeerCluster implements AutoCloseable {
         });
     }
 
-    /** Has the leader keep this many commands under way for a while. */
+    /** Makes the leader keep the given number of commands in flight for the given time, and measures the cluster. */
     Measured load(int outstanding, Duration time) throws IOException {
         PeerProcess leader = leader();
         Duration before = processorTime();
@@ -57,7 +57,7 @@ final class PeerCluster implements AutoCloseable {
         return new Measured(served.perSecond(), served.p50(), served.p99(), used.toNanos() / 1e3 / served.commands());
     }
 
-    /** Makes sure that every node has applied every command, and each once. */
+    /** Verifies that every node has applied every command exactly once. */
     void check() throws IOException {
         for (PeerProcess node : nodes) {
             Await.retrying("node that has applied " + commands + " commands", () -> {

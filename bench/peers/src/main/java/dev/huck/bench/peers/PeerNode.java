@@ -12,7 +12,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The process of one node: it answers questions on its standard input, line by line, and ends with that. */
+/**
+ * The main class of a benchmarked node's process. It answers requests from standard input, one per line, and exits when
+ * the input ends.
+ */
 final class PeerNode {
     static final String OPEN = "open";
     static final String LEADS = "leads";
@@ -21,11 +24,11 @@ final class PeerNode {
 
     private PeerNode() {}
 
-    /** Arguments: the library, the number of the node, its folder, and the ports of all nodes. */
+    /** Runs a node. The arguments are the library, the node's index, its folder, and the ports of all nodes. */
     @SuppressWarnings({"CatchAndPrintStackTrace", "SystemOut"})
     public static void main(String[] arguments) {
         PrintStream answers = System.out;
-        System.setOut(System.err); // What libraries print is no answer.
+        System.setOut(System.err); // Keeps the libraries' own output out of the answers.
         List<Integer> ports =
                 Arrays.stream(arguments).skip(3).map(Integer::valueOf).toList();
         Seat seat = new Seat(Integer.parseInt(arguments[1]), ports, Path.of(arguments[2]));
@@ -35,7 +38,7 @@ final class PeerNode {
         } catch (Throwable e) {
             e.printStackTrace();
         }
-        Runtime.getRuntime().halt(0); // Whatever threads a library has left.
+        Runtime.getRuntime().halt(0); // Exits even if the library has left threads running.
     }
 
     private static void answer(PrintStream answers, Library library, Seat seat) throws IOException {

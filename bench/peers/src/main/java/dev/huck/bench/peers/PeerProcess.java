@@ -12,21 +12,21 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A {@link PeerNode}, as it is seen from outside. */
+/** Starts a {@link PeerNode} as a child process and sends it requests. */
 final class PeerProcess {
     private final Path errors;
     private final Process process;
     private final PrintWriter questions;
     private final BufferedReader answers;
 
-    /** Starts it with the flags of this JVM, and waits until it runs. */
+    /** Starts the node's process with the flags of this JVM, and waits until the node is open. */
     PeerProcess(ChildProcesses children, Library library, Seat seat) throws IOException {
         Files.createDirectories(seat.folder());
         errors = seat.folder().resolve("err");
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.add("-Dlogback.configurationFile=huck-bench-logback.xml"); // Some would log each command.
+        command.add("-Dlogback.configurationFile=huck-bench-logback.xml"); // Some libraries would otherwise log every command.
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), PeerNode.class.getName()));
         command.addAll(List.of(
                 library.name(),
@@ -48,12 +48,14 @@ final class PeerProcess {
         String answer = answers.readLine();
         if (answer == null) {
             throw new IOException(
-                    "a node has ended: " + Files.readString(errors).strip());
+                    "a node's process has exited:" + Files.readString(errors).strip());
         }
         return answer;
     }
 
-    /** What it has used so far; the system counts in hundredths of a second. */
+    /**
+     * Returns the CPU time that the process has used so far; the operating system counts it in hundredths of a second.
+     */
     Duration processorTime() {
         return process.info().totalCpuDuration().orElse(Duration.ZERO);
     }

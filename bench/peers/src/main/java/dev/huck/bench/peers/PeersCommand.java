@@ -23,57 +23,60 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code huck-bench peers}: a program of its own, as it needs a class path, and libraries that nothing else needs. */
+/**
+ * Compares Huck with other Raft libraries for {@code huck-bench peers}. It is a separate program because it needs the
+ * class path, and libraries that no other module uses.
+ */
 @Command(
         name = "huck-bench peers",
         description = {
-            "Measures Huck beside other Raft libraries for the JVM: SOFAJRaft, Apache Ratis and MicroRaft. About 25 minutes.",
+            "Compares Huck with other Raft libraries for the JVM: SOFAJRaft, Apache Ratis and MicroRaft. About 25 minutes.",
             "",
-            "Three processes embed a node each, and the one that leads keeps commands of 100 bytes under way. What was"
-                    + " acknowledged is synced to disk, but for 'microraft memory'. One cluster runs at a time, and each is kept"
-                    + " busy before it is measured. Writes target/bench/COMMIT/peers.md."
+            "Three processes embed a node each, and the leader keeps commands of 100 bytes in flight. Acknowledged"
+                    + " commands are synced to disk, except with 'microraft memory'. One cluster runs at a time, and is warmed"
+                    + " up before it is measured. Writes target/bench/COMMIT/peers.md."
         },
         mixinStandardHelpOptions = true,
         version = "huck-bench 0.1")
 public final class PeersCommand implements Callable<Integer> {
     @Option(
             names = "--quick",
-            description = "one round, and 10 seconds to settle: too few for JVMs to become fast; 3 minutes")
+            description = "one round after 10 seconds of warm-up, too short for the JIT compiler: about 3 minutes")
     private boolean quick;
 
-    @Option(names = "--seconds", paramLabel = "S", description = "how long a load is measured; 5")
+    @Option(names = "--seconds", paramLabel = "S", description = "duration of each measurement (default: 5)")
     private int seconds = 5;
 
-    @Option(names = "--settling", paramLabel = "S", description = "how long a cluster is kept busy before; 30")
+    @Option(names = "--settling", paramLabel = "S", description = "warm-up of each new cluster (default: 30)")
     private @Nullable Integer settling;
 
-    @Option(names = "--rounds", paramLabel = "N", description = "how often all is measured; the medians count; 5")
+    @Option(names = "--rounds", paramLabel = "N", description = "rounds; their medians are reported (default: 5)")
     private @Nullable Integer rounds;
 
     @Option(
             names = "--outstanding",
             paramLabel = "N",
             split = ",",
-            description = "how many commands are under way at a time; 1,64,1024")
+            description = "numbers of commands in flight (default: 1,64,1024)")
     private List<Integer> outstanding = List.of(1, 64, 1024);
 
     @Option(
             names = "--only",
             paramLabel = "NAME",
             split = ",",
-            description = "those whose names begin with that, such as huck,ratis,'microraft sqlite'")
+            description = "only libraries whose names have these prefixes, such as huck,ratis,'microraft sqlite'")
     private List<String> only = List.of("");
 
     @Option(
             names = "--dir",
-            description = "where the nodes write, in a folder 'run' that is deleted; target/bench-peers")
+            description = "where the nodes write, in a subfolder 'run' that is deleted (default: target/bench-peers)")
     private Path directory = Home.FOLDER.resolve(Path.of("target", "bench-peers"));
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
 
     /**
-     * Runs it.
+     * Runs the comparison and exits.
      *
      * @param arguments see {@code --help}
      */
@@ -88,7 +91,7 @@ public final class PeersCommand implements Callable<Integer> {
                 .toList();
         if (libraries.isEmpty()) {
             throw new ParameterException(
-                    spec.commandLine(), "nothing begins with " + only + "; there are " + List.of(Library.values()));
+                    spec.commandLine(), "no library matches " + only + "; there are " + List.of(Library.values()));
         }
         String commit = Machine.commit(Home.FOLDER);
         Map<String, String> about = Machine.describe(Home.FOLDER);
@@ -119,7 +122,7 @@ public final class PeersCommand implements Callable<Integer> {
         return failures == 0 ? 0 : 1;
     }
 
-    /** Names of their jars, which end with the versions. */
+    /** Returns the names of the Raft libraries' jars, which end with their versions. */
     private static String versions() {
         return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
                 .map(jar -> Path.of(jar).getFileName().toString())
@@ -129,9 +132,11 @@ public final class PeersCommand implements Callable<Integer> {
                 .collect(Collectors.joining(", "));
     }
 
-    /** One cluster: most is under way first, as it warms up fastest then. */
+    /**
+     * Measures one cluster. The load with the most commands in flight runs first, because it warms up the JVMs fastest.
+     */
     private void measure(int round, Library library, PeersReport report) throws IOException {
-        Path run = directory.toAbsolutePath().resolve("run"); // Deleted in the end.
+        Path run = directory.toAbsolutePath().resolve("run"); // The folder is deleted after the measurement.
         try (ChildProcesses children = new ChildProcesses(new Scratch(run));
                 PeerCluster cluster = new PeerCluster(children, run, library)) {
             List<Integer> loads = outstanding.stream().sorted((a, b) -> b - a).toList();

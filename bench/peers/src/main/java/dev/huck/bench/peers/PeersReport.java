@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/** Puts what was measured beside each other. */
+/** Formats the measurements of all Raft libraries as a comparison table. */
 final class PeersReport {
     private record Entry(int round, int outstanding, Library library, Measured measured) {}
 
@@ -17,15 +17,15 @@ final class PeersReport {
     private final List<String> failures = new ArrayList<>();
 
     /**
-     * Without figures yet.
+     * Creates a report without measurements.
      *
-     * @param about what they depend on
+     * @param about the host, versions and flags on which the results depend
      */
     PeersReport(Map<String, String> about) {
         this.about = about;
     }
 
-    /** A round did not come to its end: what it had measured until then counts. */
+    /** Records that a round failed; the measurements that the round completed still count. */
     void failed(String what) {
         failures.add(what);
     }
@@ -34,7 +34,7 @@ final class PeersReport {
         entries.add(new Entry(round, outstanding, library, measured));
     }
 
-    /** The medians of all rounds, by load and then by library. */
+    /** Returns a table of the medians over all rounds, ordered by load and then by library. */
     String markdown() {
         Table table = new Table(
                 "outstanding",
@@ -72,7 +72,10 @@ final class PeersReport {
         return text.toString();
     }
 
-    /** How many times as fast Huck is as another: the median of the rounds' ratios, as machines differ from round to round. */
+    /**
+     * Returns Huck's throughput relative to another library's, as the median of the per-round ratios, because the
+     * host's speed varies between rounds.
+     */
     private String ratio(Library huck, Library other, int outstanding) {
         List<Double> ratios = new ArrayList<>();
         for (Entry ours : entries) {
@@ -86,7 +89,7 @@ final class PeersReport {
                 }
             }
         }
-        // Who writes nothing to disk is compared with nobody.
+        // A library that writes nothing to disk gets no ratio.
         return ratios.isEmpty() || other.isHuck() || other == Library.MICRORAFT_MEMORY
                 ? ""
                 : median("%.2f × as fast", ratios, Double::doubleValue);

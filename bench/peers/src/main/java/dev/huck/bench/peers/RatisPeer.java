@@ -28,11 +28,10 @@ import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Apache Ratis over gRPC, with its segmented log, which it syncs by default.
+ * An Apache Ratis node over gRPC, with Ratis's segmented log, which is synced by default.
  *
- * <p>What is set differently from the defaults of its configuration reference: see {@link #tune}. Left off are
- * {@code unsafe-flush}, which does not wait for the disk, and {@code async-flush}, which takes what was written during a sync
- * for synced.
+ * <p>{@link #tune} has the settings that differ from the defaults. Two options stay off: {@code unsafe-flush}, which
+ * does not wait for the disk, and {@code async-flush}, which treats data written during a sync as synced.
  */
 final class RatisPeer implements Peer {
     private static final int OUTSTANDING_APPENDS = 128;
@@ -63,15 +62,16 @@ final class RatisPeer implements Peer {
                 .setStateMachine(new Adder(sum))
                 .build();
         server.start();
-        // Through the server itself the caller would wait for another thread with each command.
+        // Submitting through the server object would make the caller wait for another thread on each command.
         leader = (RaftClientAsynchronousProtocol) server.getDivision(group);
     }
 
     private static void tune(RaftProperties properties) {
-        // By default 150 to 300 ms: with three nodes on few processors leaders are lost under load.
+        // With the default election timeout of 150 to 300 ms, three nodes on few processors lose their leader under
+        // load.
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, TimeDuration.valueOf(1, TimeUnit.SECONDS));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, TimeDuration.valueOf(2, TimeUnit.SECONDS));
-        // By default 8: then a leader with many commands sends heartbeats in place of entries.
+        // With the default of 8 outstanding appends, a busy leader sends heartbeats instead of entries.
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, OUTSTANDING_APPENDS);
         // By default a leader waits for a millisecond between appends.
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
@@ -82,7 +82,7 @@ final class RatisPeer implements Peer {
         try {
             return server.getDivision(group).getInfo().isLeaderReady();
         } catch (IOException e) {
-            return false; // Not there yet.
+            return false; // The Raft group has not started yet.
         }
     }
 

@@ -4,24 +4,23 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * One node's place in its cluster.
+ * The index, addresses and data folder with which a benchmarked node starts.
  *
- * @param number from 0 on
- * @param ports of all nodes, on loopback
- * @param folder the node's own
+ * @param number the node's index in the cluster, from 0
+ * @param ports the loopback ports of all nodes
+ * @param folder the node's data folder
  */
 record Seat(int number, List<Integer> ports, Path folder) {
-    /** Copies. */
     Seat {
         ports = List.copyOf(ports);
     }
 
-    /** Where this node listens. */
+    /** Returns the address on which this node listens. */
     String address() {
         return addresses().get(number);
     }
 
-    /** Where all do. */
+    /** Returns the addresses of all nodes. */
     List<String> addresses() {
         return ports.stream().map(port -> "127.0.0.1:" + port).toList();
     }

@@ -3,12 +3,12 @@ package dev.huck.bench.peers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a load came to.
+ * The result of one load, as measured in the leader's process.
  *
- * @param commands that were sent
- * @param perSecond how many a second
- * @param p50 median of how long one took, in microseconds
- * @param p99 the 99th percentile
- * @param failure of the first command that failed
+ * @param commands the number of commands sent
+ * @param perSecond commands per second
+ * @param p50 median latency of a command, in microseconds
+ * @param p99 99th percentile of the latency, in microseconds
+ * @param failure the error message of the first failed command, or null
  */
 record Served(long commands, double perSecond, double p50, double p99, @Nullable String failure) {}

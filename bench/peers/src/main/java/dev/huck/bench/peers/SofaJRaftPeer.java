@@ -13,16 +13,17 @@ import com.alipay.sofa.jraft.option.RaftOptions;
 import java.nio.ByteBuffer;
 
 /**
- * SOFAJRaft with its own transport (Bolt) and its own log (RocksDB), which it syncs by default.
+ * A SOFAJRaft node with its own transport (Bolt) and its own log (RocksDB), which is synced by default.
  *
- * <p>Its user guide ("Performance optimization suggestions") has those who need throughput try larger batches and buffers.
- * Batches of 128 and 512 in place of 32 were no faster here, and 1,024 commands do not fill the buffers: they are as they come.
+ * <p>SOFAJRaft's user guide ("Performance optimization suggestions") recommends larger batches and buffers for
+ * throughput. Both keep their defaults here: batches of 128 and 512 were no faster than batches of 32, and 1,024
+ * commands do not fill the buffers.
  */
 final class SofaJRaftPeer implements Peer {
     private final Node node;
 
     SofaJRaftPeer(Seat seat, Sum sum) {
-        System.setProperty("sofa.middleware.log.disable", "true"); // Bolt's; it knows older versions of Logback.
+        System.setProperty("sofa.middleware.log.disable", "true"); // Bolt's logging needs an older Logback.
         NodeOptions options = new NodeOptions();
         options.setInitialConf(JRaftUtils.getConfiguration(String.join(",", seat.addresses())));
         options.setFsm(new Adder(sum));
@@ -33,8 +34,9 @@ final class SofaJRaftPeer implements Peer {
     }
 
     private static void tune(RaftOptions options) {
-        options.setOpenStatistics(false); // RocksDB's, for those who analyse it.
-        // Off by default: a vote may be forgotten when power fails. Costs nothing while a leader stays.
+        options.setOpenStatistics(false); // Disables RocksDB's statistics.
+        // By default votes are not synced, and may be lost in a power failure. Syncing them costs nothing while the
+        // leader is stable.
         options.setSyncMeta(true);
     }
 

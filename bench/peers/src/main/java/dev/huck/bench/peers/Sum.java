@@ -2,24 +2,27 @@ package dev.huck.bench.peers;
 
 import java.nio.ByteBuffer;
 
-/** What is replicated: a number to which each command adds one. So it tells how many commands a node has applied. */
+/**
+ * The replicated state: a counter that each command increments, so its value is the number of commands that a node has
+ * applied.
+ */
 final class Sum {
     private static final int COMMAND_BYTES = 100;
 
     private volatile long value;
 
-    /** The command that all libraries get; as long as a small record. */
+    /** Returns the command that all libraries replicate: 100 bytes, the size of a small record. */
     static byte[] command() {
         return ByteBuffer.allocate(COMMAND_BYTES).putLong(1).array();
     }
 
-    /** Applies a command; by one thread at a time. */
+    /** Applies a command. Only one thread may call this at a time. */
     @SuppressWarnings("NonAtomicVolatileUpdate")
     long add(ByteBuffer command) {
         return value += command.getLong(command.position());
     }
 
-    /** As a snapshot has it. */
+    /** Restores the counter from a snapshot. */
     void set(long restored) {
         value = restored;
     }

@@ -1,3 +1,3 @@
-/** Huck and other Raft libraries, embedded and on the same load. */
+/** Compares Huck with other embedded Raft libraries under the same load. */
 @org.jspecify.annotations.NullMarked
 package dev.huck.bench.peers;

@@ -30,7 +30,7 @@ class PeersReportTest {
         measured(report, 1, Library.RATIS, 50);
         measured(report, 2, Library.HUCK_LMDB, 900);
         measured(report, 2, Library.RATIS, 300);
-        measured(report, 3, Library.RATIS, 1); // No Huck in this one.
+        measured(report, 3, Library.RATIS, 1); // Huck has no measurement in this round.
         assertTrue(report.markdown().contains("| 2.50 × as fast |"), report.markdown());
     }
 

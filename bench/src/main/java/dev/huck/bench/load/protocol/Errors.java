@@ -15,7 +15,7 @@ public final class Errors {
         }
     }
 
-    /** Fails if there were more than this many. */
+    /** Throws if more than the given number of error replies were counted. */
     public void check(int most) throws IOException {
         if (count > most) {
             throw new IOException("error replies: " + count + ", the first one: " + first);

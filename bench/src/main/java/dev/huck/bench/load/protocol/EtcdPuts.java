@@ -7,8 +7,9 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
- * Puts to etcd by gRPC, which is HTTP/2: two frames for each. The client libraries would take more of the processors that
- * they share with the servers. As with those, a connection sends its headers only once, and refers to them afterwards.
+ * Encodes etcd put requests in gRPC, as two HTTP/2 frames each. A client library would take more CPU time from the
+ * servers, which share the host. As with a client library, a connection sends its headers only once and refers to them
+ * by index afterwards.
  */
 final class EtcdPuts implements Language {
     static final int FRAME_HEAD = 9;
@@ -20,11 +21,11 @@ final class EtcdPuts implements Language {
     private static final int WINDOW_UPDATE = 8;
     private static final int ACK = 1;
     private static final int END_HEADERS = 4;
-    /** Where a frame has its stream. */
+    /** The offset of the stream id in a frame. */
     private static final int STREAM = 5;
 
     private static final byte[] POST_HTTP = {(byte) 0x83, (byte) 0x86};
-    /** The headers of {@link #named}, from the one that was sent first. */
+    /** HPACK indexes of the headers that {@link #named} encoded, in the order in which they were sent. */
     private static final byte[] AS_BEFORE = {(byte) 0xc1, (byte) 0xc0, (byte) 0xbf, (byte) 0xbe};
 
     private static final int FIRST_STREAM = 1;
@@ -34,7 +35,7 @@ final class EtcdPuts implements Language {
     private final Template put;
     private final int dataFrame;
     private final LongSupplier keys;
-    /** Streams of a connection only have to grow, so all connections count together. */
+    /** Stream ids only have to increase within a connection, so all connections share one counter. */
     private int stream = SECOND_STREAM;
 
     EtcdPuts(int size, LongSupplier keys) {
@@ -64,7 +65,10 @@ final class EtcdPuts implements Language {
         return new EtcdReplies(errors);
     }
 
-    /** The first put brings the headers; its reply comes after the server's settings, which the second one confirms. */
+    /**
+     * The first put carries the full headers. Its reply arrives after the server's SETTINGS frame, which is
+     * acknowledged together with the second put.
+     */
     @Override
     public List<byte[]> greetings() {
         byte[] enough = ByteBuffer.allocate(Integer.BYTES)
@@ -74,7 +78,7 @@ final class EtcdPuts implements Language {
                 join(
                         ascii("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"),
                         frame(SETTINGS, 0, 0),
-                        frame(WINDOW_UPDATE, 0, 0, enough), // for the replies of all puts
+                        frame(WINDOW_UPDATE, 0, 0, enough), // A window for all replies.
                         request(
                                 FIRST_STREAM,
                                 join(
@@ -90,7 +94,10 @@ final class EtcdPuts implements Language {
         return join(frame(HEADERS, END_HEADERS, to, headers), frame(DATA, END_STREAM, to, message));
     }
 
-    /** A header that the server is to remember; its name is known by a number, or is the first text. */
+    /**
+     * Encodes a header that the server adds to its HPACK table. The header's name is given by an index or, if the index
+     * is 0, by the first text.
+     */
     private static byte[] named(int name, String... texts) {
         ByteArrayOutputStream header = new ByteArrayOutputStream();
         header.write(0x40 | name);
@@ -101,7 +108,7 @@ final class EtcdPuts implements Language {
         return header.toByteArray();
     }
 
-    /** A {@code PutRequest} with key and value, after its length. */
+    /** Encodes a length-prefixed {@code PutRequest} with a key and a value. */
     private static byte[] message(int size) {
         ByteArrayOutputStream fields = new ByteArrayOutputStream();
         field(fields, 1, Puts.KEY);

@@ -9,13 +9,13 @@ final class EtcdReplies implements Replies {
     private static final int GOAWAY = 7;
 
     private final Errors errors;
-    /** A frame's head and the first byte after it. */
+    /** The current frame's header and the first byte of its payload. */
     private final byte[] begin = new byte[EtcdPuts.FRAME_HEAD + 1];
 
     private int read;
-    /** What is left of the frame. */
+    /** The number of unread bytes of the current frame. */
     private int rest;
-    /** Whether a reply ends with the frame. */
+    /** Whether the current frame ends a reply. */
     private boolean isLast;
 
     EtcdReplies(Errors errors) {
@@ -58,7 +58,10 @@ final class EtcdReplies implements Replies {
         }
     }
 
-    /** Whether the first header is HTTP's status. Then they are the only ones, and there is no message: an error. */
+    /**
+     * Whether a frame's first header is the HTTP status. If that frame also ends the stream, the reply has no message,
+     * which means an error.
+     */
     private static boolean isStatus(int header) {
         return (header >= 0x88 && header <= 0x8e) || header == 0x48;
     }

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Counts HTTP/1.1 responses, and takes those from status 400 on for errors. */
+/** Counts HTTP/1.1 responses, and treats a status of 400 or above as an error. */
 final class HttpReplies implements Replies {
     private static final byte[] HEAD_END = ascii("\r\n\r\n");
     private static final byte[] LENGTH = ascii("\r\ncontent-length: ");
@@ -15,7 +15,7 @@ final class HttpReplies implements Replies {
     private final Errors errors;
     private final byte[] head = new byte[8 << 10];
     private int length;
-    /** What is left of a body. */
+    /** The number of unread bytes of the current response's body. */
     private int body;
 
     HttpReplies(Errors errors) {
@@ -44,7 +44,7 @@ final class HttpReplies implements Replies {
         return complete;
     }
 
-    /** Returns whether the head is complete. */
+    /** Reads the status line and headers, and returns whether they are complete. */
     private boolean readHead(ByteBuffer in) throws IOException {
         while (in.hasRemaining()) {
             if (length == head.length) {
@@ -63,7 +63,7 @@ final class HttpReplies implements Replies {
         return end >= text.length && Arrays.equals(head, end - text.length, end, text, 0, text.length);
     }
 
-    /** Returns where the text ends. */
+    /** Finds the text in the response's headers, and returns the offset just after it. */
     private int find(byte[] text) throws IOException {
         for (int end = text.length; end < length; end++) {
             if (head[end - 1] == ' ' && endsWith(text, end)) {

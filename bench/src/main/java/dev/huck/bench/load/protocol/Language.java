@@ -3,18 +3,18 @@ package dev.huck.bench.load.protocol;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** How a server is asked, and how its replies are recognised. */
+/** The wire protocol of a load: encodes its requests and creates counters for its replies. */
 public interface Language {
-    /** The length of the longest request. */
+    /** Returns the length of the longest request, in bytes. */
     int longest();
 
-    /** Adds the next request. */
+    /** Writes the next request to the buffer. */
     void next(ByteBuffer out);
 
-    /** Recognises the replies on a new connection. */
+    /** Creates the reply counter for a new connection. */
     Replies replies(Errors errors);
 
-    /** What a new connection has to send first, one after the other. Each has one reply. */
+    /** Returns the requests that a new connection must send first, one at a time. Each request has one reply. */
     default List<byte[]> greetings() {
         return List.of();
     }

@@ -2,23 +2,23 @@ package dev.huck.bench.load.protocol;
 
 import java.util.function.LongSupplier;
 
-/** The kind of operations. */
+/** The kinds of operation that a load sends. */
 public enum Mix {
     SET,
     GET,
-    /** Alternates between both. */
+    /** Alternates between SET and GET. */
     MIXED,
     /** {@code KEY PUT} of the coordination service. */
     KEY_PUT,
-    /** The same by HTTP. */
+    /** A put to the coordination service over HTTP. */
     HTTP_PUT,
-    /** A put of etcd, by gRPC. */
+    /** A put to etcd over gRPC. */
     ETCD_PUT;
 
     /**
-     * Creates requests.
+     * Creates the protocol that encodes these operations.
      *
-     * @param size of a value
+     * @param size the size of a value, in bytes
      * @param keys returns the number of the next key
      */
     public Language language(int size, LongSupplier keys) {
@@ -31,8 +31,8 @@ public enum Mix {
     }
 
     /**
-     * Whether a connection belongs to several clients, each of which waits for its own reply only. Otherwise it sends a
-     * pipeline, and waits for all.
+     * Whether several simulated clients share a connection, each waiting only for its own reply. Otherwise a connection
+     * sends a full pipeline and waits for all replies.
      */
     public boolean isShared() {
         return this == KEY_PUT || this == HTTP_PUT || this == ETCD_PUT;

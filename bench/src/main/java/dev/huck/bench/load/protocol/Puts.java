@@ -5,9 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** Writes to the coordination service. Keys have eight bytes, {@code /0000000}, as those for etcd. */
+/**
+ * Encodes writes to the coordination service, in RESP or HTTP. Keys have eight bytes, such as {@code /0000000}, like
+ * the keys written to etcd.
+ */
 final class Puts implements Language {
-    /** Of a key; so there are up to 10⁷. */
+    /** The number of digits in a key, which allows up to 10⁷ keys. */
     static final int DIGITS = 7;
 
     static final String KEY = "/" + "0".repeat(DIGITS);

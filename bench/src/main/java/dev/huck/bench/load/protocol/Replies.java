@@ -8,7 +8,7 @@ public interface Replies {
     /**
      * Processes all available bytes.
      *
-     * @return the number of replies that end in them
+     * @return the number of replies that these bytes complete
      */
     int count(ByteBuffer in) throws IOException;
 }

@@ -10,15 +10,15 @@ public final class ReplyCounter implements Replies {
 
     private final Errors errors;
     private final StringBuilder error = new StringBuilder();
-    /** Values missing from the current reply: for an array, the number of its elements. */
+    /** The number of values that the current reply still lacks; an array header adds its element count. */
     private long missing = 1;
-    /** The line being read. */
+    /** The RESP type byte of the line being read. */
     private char type = NO_TYPE;
-    /** The length given by the line. */
+    /** The length that the current line announces. */
     private long length;
 
     private boolean negative;
-    /** What is left of a bulk string, including its line end. */
+    /** The number of unread bytes of the current bulk string, including its CRLF. */
     private long body;
 
     public ReplyCounter(Errors errors) {
@@ -70,7 +70,7 @@ public final class ReplyCounter implements Replies {
         }
     }
 
-    /** A line has ended; returns 1 if a reply ended with it, else 0. */
+    /** Handles the end of a line; returns 1 if the line completes a reply, otherwise 0. */
     private int line() {
         char ended = type;
         type = NO_TYPE;

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.function.LongSupplier;
 
-/** SETs and GETs in RESP. */
+/** Encodes SET and GET requests in RESP. */
 public final class Requests implements Language {
     private static final int DIGITS = 12;
 
@@ -15,9 +15,9 @@ public final class Requests implements Language {
     private boolean turn;
 
     /**
-     * Creates requests.
+     * Creates the request templates for an operation mix.
      *
-     * @param size of a value; each size has its own keys, so that a GET finds the size it expects
+     * @param size the size of a value; each size has its own keys, so that a GET finds a value of the expected size
      * @param keys returns the number of the next key, below 10¹²
      */
     public Requests(Mix mix, int size, LongSupplier keys) {

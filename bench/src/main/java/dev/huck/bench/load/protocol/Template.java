@@ -13,10 +13,10 @@ final class Template {
     private final int digits;
 
     /**
-     * Creates a template.
+     * Creates a template from an encoded request.
      *
-     * @param request with a key of zeros
-     * @param digits how many zeros; the request has as many nowhere before
+     * @param request an encoded request whose key ends in zeros
+     * @param digits the number of zeros in the key; no run of that many zeros may occur earlier in the request
      */
     Template(byte[] request, int digits) {
         this.request = request;
@@ -37,7 +37,7 @@ final class Template {
         out.put(request);
     }
 
-    /** A value that is not trivially compressible. */
+    /** Returns a value of random letters, which is not trivially compressible. */
     static String letters(int size) {
         SplittableRandom random = new SplittableRandom(SEED);
         StringBuilder value = new StringBuilder(size);

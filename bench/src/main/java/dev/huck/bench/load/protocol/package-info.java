@@ -1,2 +1,2 @@
-/** Encodes requests and counts replies, in RESP, HTTP and gRPC. Knows nothing of sockets or time. */
+/** Encodes requests and counts replies, in RESP, HTTP and gRPC. This package uses no sockets and no clock. */
 package dev.huck.bench.load.protocol;

@@ -4,7 +4,7 @@ import dev.huck.bench.report.Figures;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Repeated measurements of the same figure. */
+/** Collects repeated measurements of one metric and computes their median. */
 public final class Rounds {
     private final List<Double> values = new ArrayList<>();
 

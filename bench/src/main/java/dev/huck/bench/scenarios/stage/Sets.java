@@ -10,17 +10,17 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * SETs: the load of all scenarios.
+ * A load of SET commands, as used by the scenarios.
  *
- * @param size of a value, in bytes
- * @param rate per second; 0 for as many as the server can handle
+ * @param size the size of a value, in bytes
+ * @param rate SETs per second; 0 for as many as the server can handle
  */
 public record Sets(int connections, int pipeline, int size, long keys, double rate) {
-    /** The base point of {@code huck-bench cluster}. */
+    /** The load of the base case of {@code huck-bench cluster}. */
     public static final Sets BASE = new Sets(50, 16, 100, 100_000, 0);
 
     private static final double MOMENT = 0.1;
-    /** The same load at a fraction of this rate. */
+    /** A fixed-rate measurement is valid only if the server answers at least this fraction of the requested rate. */
     private static final double ENOUGH = 0.95;
 
     public Sets through(int otherConnections, int otherPipeline) {
@@ -39,7 +39,7 @@ public record Sets(int connections, int pipeline, int size, long keys, double ra
         return new Sets(connections, pipeline, size, keys, otherRate);
     }
 
-    /** Sets each key once. Retried, because a new cluster on a busy machine may change its leader. */
+    /** Sets each key once. The operation is retried, because a new cluster on a busy host may change its leader. */
     public void fill(Server server) throws IOException {
         Await.retrying("server that accepts " + keys + " keys", () -> run(server, true, MOMENT));
     }

@@ -2,7 +2,7 @@ package dev.huck.bench.scenarios.stage;
 
 import java.io.IOException;
 
-/** This machine can't run the scenario. */
+/** Thrown when this host lacks the resources or programs that a scenario needs. */
 public final class Skipped extends IOException {
     private static final long serialVersionUID = 1;
 

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
-/** Makes a node take one snapshot after the other until it is closed. */
+/** Makes a node take snapshots back to back until this object is closed. */
 public final class SnapshotAfterSnapshot implements AutoCloseable {
     private static final Duration LONGEST = Duration.ofMinutes(2);
 
@@ -25,7 +25,8 @@ public final class SnapshotAfterSnapshot implements AutoCloseable {
     private int take() throws IOException {
         int taken = 0;
         while (!closed) {
-            // A snapshot is refused if nothing is new, and the load may have ended.
+            // Writes a key first, because a node refuses a snapshot if nothing has changed, and the load may have
+            // ended.
             Question.ask(LONGEST, node.address(), "SET", "snapshot", "" + taken);
             Question.ask(LONGEST, node.address(), "RAFTSNAPSHOT");
             taken++;

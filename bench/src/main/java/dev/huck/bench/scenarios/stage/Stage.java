@@ -17,9 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** Provides servers and time for a scenario. */
+/** Starts the servers of a scenario, and scales its durations for {@code --quick}. */
 public final class Stage {
-    /** The fraction of long measurements that remains with {@code --quick}. */
+    /** The factor by which {@code --quick} scales the duration of measurements. */
     private static final double QUICK = 0.2;
 
     private static final String CONCURRENT = "-XX:+UseG1GC -XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr";
@@ -31,9 +31,9 @@ public final class Stage {
     private int started;
 
     /**
-     * Creates an empty stage.
+     * Creates a context in which no server has been started.
      *
-     * @param folder for all files
+     * @param folder the folder for all files of the scenario
      */
     public Stage(ChildProcesses children, Launcher launcher, Path folder, boolean quick) {
         this.children = children;
@@ -50,7 +50,7 @@ public final class Stage {
         return quick;
     }
 
-    /** The duration for something that takes this many seconds in a full run. */
+    /** Scales a duration of a full run to this run: shorter with {@code --quick}, otherwise unchanged. */
     public double seconds(double unhurried) {
         return quick ? QUICK * unhurried : unhurried;
     }
@@ -60,15 +60,15 @@ public final class Stage {
     }
 
     /**
-     * Three nodes for gigabytes of data, with a garbage collector whose pauses are shorter than an election timeout.
-     * Without snapshots, because {@link #redis} does not rewrite its file either.
+     * Starts three nodes for gigabytes of data, with a garbage collector whose pauses are shorter than an election
+     * timeout. Snapshots are disabled, because {@link #redis} does not rewrite its append-only file either.
      */
     public HuckCluster largeCluster() throws IOException {
         List<String> options = List.of("--snapshot-every", "1000gb");
         return new HuckCluster(children, launcher.orFlags(CONCURRENT), next(), 3, options);
     }
 
-    /** A single node that has just been started and may not answer yet. */
+    /** Starts a single node without waiting for it to answer. */
     public HuckNode node(String... options) throws IOException {
         return new HuckNode(children, launcher, next(), List.of(options));
     }
@@ -95,7 +95,7 @@ public final class Stage {
         return folder.resolve("server" + ++started);
     }
 
-    /** Leaves servers idle for a while and returns the resources used, as if for one operation. */
+    /** Leaves a server idle for the given time, and returns the total resources that it used meanwhile. */
     public static Usage alone(Server server, double seconds) throws IOException {
         Watch watch = server.watch();
         watch.begin();

@@ -1,2 +1,2 @@
-/** What scenarios work with: servers, loads, external programs and repeated measurements. */
+/** Support classes for benchmark scenarios: servers, loads, external programs and repeated measurements. */
 package dev.huck.bench.scenarios.stage;

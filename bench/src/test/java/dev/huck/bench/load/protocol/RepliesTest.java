@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Replies of the coordination service by HTTP, and of etcd. */
+/** Tests counting the coordination service's HTTP responses and etcd's gRPC replies. */
 class RepliesTest {
     private static final byte[] CREATED =
             ascii("HTTP/1.1 201 Created\r\nindex: 7\r\ncontent-length: 12\r\nterm: 1\r\n\r\nHTTP\r\n\r\n-end");

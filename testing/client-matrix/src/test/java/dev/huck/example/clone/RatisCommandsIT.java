@@ -26,8 +26,9 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The clone's command tests on three processes with the engine of Apache Ratis, through a node that does not lead. After
- * the first tests the leader is killed. It is in this module because only here both are built.
+ * Runs the Redis clone's command tests against a follower in a three-process cluster that uses the Apache Ratis engine.
+ * The leader is killed after the first tests. The test is in this module because only this module depends on both the
+ * clone and the Ratis engine.
  */
 @Tag("long")
 @EnabledIf(value = "isChosen", disabledReason = "runs with -Dhuck.matrix=ratis")
@@ -83,7 +84,10 @@ class RatisCommandsIT extends CommandsTest {
         return commands;
     }
 
-    /** Not by {@link dev.huck.harness.Wire}, which has text only, and does not tell a status from a string. */
+    /**
+     * Sends a command without {@link dev.huck.harness.Wire}, which handles only text and can't tell a simple string
+     * from a bulk string.
+     */
     private static Result ask(Command command) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes(bytes("*" + (command.count() + 1) + "\r\n"));

@@ -5,7 +5,7 @@ import dev.huck.matrix.RatisNodes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.condition.EnabledIf;
 
-/** The same with the engine of Apache Ratis. */
+/** Runs the tests of {@link UnsentReplyIT} with the Apache Ratis engine. */
 @EnabledIf(value = "dev.huck.example.clone.RatisCommandsIT#isChosen", disabledReason = "runs with -Dhuck.matrix=ratis")
 @Tag("long")
 class RatisUnsentReplyIT extends UnsentReplyIT {

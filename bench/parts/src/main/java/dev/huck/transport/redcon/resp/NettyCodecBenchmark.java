@@ -24,8 +24,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.infra.Blackhole;
 
 /**
- * The baseline of {@link RequestDecoderBenchmark} and {@link ReplyBufferBenchmark}: the same by netty-codec-redis, set up
- * as its documentation says.
+ * The baseline for {@link RequestDecoderBenchmark} and {@link ReplyBufferBenchmark}: the same work done by
+ * netty-codec-redis, configured as its documentation recommends.
  */
 @State(Scope.Thread)
 @OperationsPerInvocation(Sets.TOGETHER)
@@ -40,14 +40,14 @@ public class NettyCodecBenchmark {
     private final ByteBuf read;
     private final byte[] value = Sets.value();
 
-    /** A buffer outside of the heap, as a socket's is. */
+    /** Puts the requests in a direct buffer, like the buffer of a socket. */
     public NettyCodecBenchmark() {
         byte[] pipeline = Sets.pipeline();
         read = Unpooled.wrappedBuffer(
                 ByteBuffer.allocateDirect(pipeline.length).put(pipeline).flip());
     }
 
-    /** A pipeline of SETs. */
+    /** Decodes a pipeline of SETs. */
     @Benchmark
     public void decode(Blackhole commands) {
         channel.writeInbound(read.retainedDuplicate());
@@ -57,7 +57,7 @@ public class NettyCodecBenchmark {
         }
     }
 
-    /** Replies to SETs. */
+    /** Encodes the replies to a pipeline of SETs. */
     @Benchmark
     public int ok() {
         for (int i = 0; i < Sets.TOGETHER; i++) {
@@ -66,7 +66,7 @@ public class NettyCodecBenchmark {
         return socket.flushed();
     }
 
-    /** Replies to GETs. */
+    /** Encodes the replies to a pipeline of GETs. */
     @Benchmark
     public int value() {
         for (int i = 0; i < Sets.TOGETHER; i++) {
@@ -75,12 +75,12 @@ public class NettyCodecBenchmark {
         return socket.flushed();
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // It is the one that stands for none.
+    @SuppressWarnings("FutureReturnValueIgnored") // The returned future is the void promise.
     private void write(RedisMessage reply) {
         channel.write(reply, channel.voidPromise());
     }
 
-    /** Takes the encoder's buffers at no cost: what sending many small ones costs is not counted. */
+    /** Discards the encoder's buffers, so the cost of sending many small buffers is not measured. */
     private static final class Socket extends ChannelOutboundHandlerAdapter {
         private int bytes;
 

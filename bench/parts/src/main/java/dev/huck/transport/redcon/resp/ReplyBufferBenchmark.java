@@ -9,7 +9,7 @@ import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** Writing the replies to a pipeline, up to the buffer that the socket takes. */
+/** Measures encoding the replies to a pipeline and copying them into the socket's buffer. */
 @State(Scope.Thread)
 @OperationsPerInvocation(Sets.TOGETHER)
 public class ReplyBufferBenchmark {
@@ -17,7 +17,7 @@ public class ReplyBufferBenchmark {
     private final ByteBuf socket = Unpooled.wrappedBuffer(ByteBuffer.allocateDirect(1 << 20));
     private final byte[] value = Sets.value();
 
-    /** To SETs. */
+    /** Encodes the replies to a pipeline of SETs. */
     @Benchmark
     public int ok() {
         for (int i = 0; i < Sets.TOGETHER; i++) {
@@ -26,7 +26,7 @@ public class ReplyBufferBenchmark {
         return flush();
     }
 
-    /** To GETs. */
+    /** Encodes the replies to a pipeline of GETs. */
     @Benchmark
     public int value() {
         for (int i = 0; i < Sets.TOGETHER; i++) {

@@ -11,20 +11,20 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.infra.Blackhole;
 
-/** Making commands out of a client's bytes, which have come in one read. */
+/** Measures decoding commands from the bytes of one socket read. */
 @State(Scope.Thread)
 public class RequestDecoderBenchmark {
     private final RequestDecoder decoder = new RequestDecoder(1 << 20, 64 << 20);
     private final ByteBuf read;
 
-    /** A buffer outside of the heap, as a socket's is. */
+    /** Puts the requests in a direct buffer, like the buffer of a socket. */
     public RequestDecoderBenchmark() {
         byte[] pipeline = Sets.pipeline();
         read = Unpooled.wrappedBuffer(
                 ByteBuffer.allocateDirect(pipeline.length).put(pipeline).flip());
     }
 
-    /** A pipeline of SETs. */
+    /** Decodes a pipeline of SETs. */
     @Benchmark
     @OperationsPerInvocation(Sets.TOGETHER)
     public void decode(Blackhole commands) throws ProtocolException {
