@@ -13,14 +13,14 @@
   <artifactId>bench</artifactId>
 
   <name>Huck bench</name>
-  <description>Measures what the parts cost, beside a baseline of the same run. Not published.</description>
+  <description>Benchmarks of Huck, each compared with a baseline from the same run. Not published.</description>
 
   <properties>
     <huck.app.phase>package</huck.app.phase>
     <!-- HdrHistogram is an automatic module. -->
     <huck.lint>all,-requires-automatic</huck.lint>
-    <!-- The harness, which requires JUnit optionally, moves that to the module path. -->
-    <!-- Back-ends are run-time dependencies: Surefire has them on the module path or on the class path, by what is packaged. -->
+    <!-- The harness has an optional dependency on JUnit, which puts JUnit on the module path. -->
+    <!-- Log stores are run-time dependencies: Surefire puts them on the module path or the class path, depending on which are packaged. -->
     <huck.test.jvm>--add-reads=dev.huck.bench=org.junit.jupiter.api --enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=chronicle.core,ALL-UNNAMED --add-exports=java.base/sun.nio.ch=chronicle.core,ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=chronicle.core,ALL-UNNAMED</huck.test.jvm>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
@@ -36,7 +36,7 @@
     <dependency>
       <groupId>dev.huck</groupId>
       <artifactId>huck-harness</artifactId>
-      <!-- Without what only tests need. -->
+      <!-- Excludes the dependencies that only tests need. -->
       <exclusions>
         <exclusion>
           <groupId>*</groupId>
@@ -83,7 +83,7 @@
   </dependencies>
 
   <profiles>
-    <!-- In a profile, so that a launcher neither builds nor downloads what only the tests need. -->
+    <!-- In a profile, so that a launcher neither builds nor downloads the test dependencies. -->
     <profile>
       <id>tests</id>
       <activation>

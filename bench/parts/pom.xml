@@ -18,9 +18,9 @@
 
   <properties>
     <huck.app.phase>package</huck.app.phase>
-    <!-- No processor claims picocli's annotations. -->
+    <!-- No annotation processor claims picocli's annotations. -->
     <huck.lint>all,-processing</huck.lint>
-    <!-- What JMH generates is not checked; and it calls the methods that set a benchmark's fields. -->
+    <!-- Error Prone skips JMH's generated code, and treats JMH's setup methods as field initializers. -->
     <huck.errorprone.main>
       -XepExcludedPaths:.*/generated-sources/.*
       -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup
@@ -50,7 +50,7 @@
       <groupId>dev.huck</groupId>
       <artifactId>example-clone</artifactId>
     </dependency>
-    <!-- What ours is compared with. -->
+    <!-- The baseline for Huck's RESP codec. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-redis</artifactId>
@@ -74,7 +74,7 @@
         <executions>
           <execution>
             <id>default-compile</id>
-            <!-- The one module whose annotations are processed. -->
+            <!-- Only this module runs an annotation processor, that of JMH. -->
             <configuration>
               <proc combine.self="override" />
               <annotationProcessors>

@@ -18,9 +18,9 @@
 
   <properties>
     <huck.app.phase>package</huck.app.phase>
-    <!-- No processor claims picocli's annotations. -->
+    <!-- No annotation processor claims picocli's annotations. -->
     <huck.lint>all,-processing</huck.lint>
-    <!-- What becomes of a command is told to what hangs on its future. -->
+    <!-- A command's outcome goes to a callback on its future, so the derived future is not needed. -->
     <huck.errorprone.main>-Xep:FutureReturnValueIgnored:OFF</huck.errorprone.main>
     <huck.test.jvm>--enable-native-access=ALL-UNNAMED --add-opens=java.base/java.lang.reflect=ALL-UNNAMED --add-exports=java.base/sun.nio.ch=ALL-UNNAMED --add-exports=java.base/jdk.internal.ref=ALL-UNNAMED</huck.test.jvm>
     <maven.javadoc.skip>true</maven.javadoc.skip>
@@ -49,12 +49,12 @@
       <artifactId>jraft-core</artifactId>
       <version>${jraft.version}</version>
       <exclusions>
-        <!-- All of Netty; what is used of it follows. -->
+        <!-- Excludes the whole of Netty; the Netty modules that are used are listed below. -->
         <exclusion>
           <groupId>io.netty</groupId>
           <artifactId>netty-all</artifactId>
         </exclusion>
-        <!-- Older than what Huck's own libraries ask for. -->
+        <!-- This version of ASM is older than Huck's own dependencies require. -->
         <exclusion>
           <groupId>org.ow2.asm</groupId>
           <artifactId>asm</artifactId>
@@ -85,7 +85,7 @@
       <artifactId>ratis-grpc</artifactId>
       <version>${ratis.version}</version>
     </dependency>
-    <!-- It does not start without one. -->
+    <!-- Ratis does not start without a metrics implementation. -->
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-metrics-default</artifactId>
@@ -97,7 +97,7 @@
       <artifactId>microraft-store-sqlite</artifactId>
       <version>${microraft.version}</version>
       <exclusions>
-        <!-- A part of its build. -->
+        <!-- This plugin is needed only to build the library. -->
         <exclusion>
           <groupId>net.ju-n.maven.plugins</groupId>
           <artifactId>checksum-maven-plugin</artifactId>

@@ -14,14 +14,14 @@
   <artifactId>client-matrix</artifactId>
 
   <name>Huck client matrix</name>
-  <description>What users of each Redis client notice when the leader changes. Not published.</description>
+  <description>Tests how each Redis client behaves when the leader changes. Not published.</description>
 
   <properties>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- These tests come last and have the machine to themselves. -->
+    <!-- These tests run last, when no other module uses the host. -->
     <it.forks>3</it.forks>
   </properties>
 
@@ -84,7 +84,7 @@
   </build>
 
   <profiles>
-    <!-- Without -Dmaven.test.skip, with which nobody makes them: the clone's command tests, and the relay. -->
+    <!-- The test jars with the clone's command tests and the relay, which are not built with -Dmaven.test.skip. -->
     <profile>
       <id>tests-of-others</id>
       <activation>
@@ -109,7 +109,7 @@
         </dependency>
       </dependencies>
     </profile>
-    <!-- Only so that its jars are built first: one variant of the matrix starts nodes with them. -->
+    <!-- Makes Maven build the Ratis engine's jars first: one variant of the matrix starts nodes with them. -->
     <profile>
       <id>variants</id>
       <activation>

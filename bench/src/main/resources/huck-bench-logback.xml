@@ -1,4 +1,4 @@
-<!-- What engine and log stores have to say, for a person at a terminal. -->
+<!-- Prints warnings and errors of the engine and the log stores to the terminal, without timestamps. -->
 <configuration>
   <statusListener class="ch.qos.logback.core.status.NopStatusListener" />
   <appender name="terminal" class="ch.qos.logback.core.ConsoleAppender">

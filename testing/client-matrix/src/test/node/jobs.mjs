@@ -1,4 +1,4 @@
-// A BullMQ queue with its worker, as Jobs.java expects it. Argument: host:port of a node.
+// A BullMQ queue with its worker, for JobQueueApplication. Argument: host:port of a node.
 import { Queue, QueueEvents, Worker } from 'bullmq';
 import { setTimeout as sleep } from 'node:timers/promises';
 

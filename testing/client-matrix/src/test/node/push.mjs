@@ -1,6 +1,6 @@
-// Appends the numbers that it reads to a list, each once, and says what became of it.
+// Reads numbers from standard input, appends each to a list with one call, and prints the outcome.
 // Arguments: library, mode, key, settings as JSON, host:port of one or more nodes.
-// With MATRIX_CA, MATRIX_USER and MATRIX_PASSWORD in the environment, it speaks TLS and logs in.
+// With MATRIX_CA, MATRIX_USER and MATRIX_PASSWORD in the environment, the client uses TLS and logs in.
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 

@@ -1,4 +1,4 @@
-"""Celery's tasks with their worker, as Jobs.java expects them. Argument: host:port of a node."""
+"""Celery's tasks with their worker, for JobQueueApplication. Argument: host:port of a node."""
 import os
 import queue
 import sys

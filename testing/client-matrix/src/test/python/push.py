@@ -1,7 +1,7 @@
-"""Appends the numbers that it reads to a list, each once, and says what became of it.
+"""Reads numbers from standard input, appends each to a list with one call, and prints the outcome.
 
 Arguments: mode, key, settings as JSON, host:port of one or more nodes.
-With MATRIX_CA, MATRIX_USER and MATRIX_PASSWORD in the environment, it speaks TLS and logs in.
+With MATRIX_CA, MATRIX_USER and MATRIX_PASSWORD in the environment, the client uses TLS and logs in.
 """
 import json
 import os
@@ -35,7 +35,7 @@ if "MATRIX_CA" in os.environ:
 if mode == "plain":
     client = redis.Redis(*nodes[0], **login, **options)
 elif mode == "cluster":
-    # Once it runs, version 4.3 can't make a connection to a seed: it would copy its own lock, which Python refuses.
+    # After startup, redis-py 4.3 can't connect to a seed node: it would copy its own lock, which Python refuses.
     seeds = [ClusterNode(*node, redis_connection=redis.Redis(*node, **login)) for node in nodes]
     client = RedisCluster(startup_nodes=seeds, **login, **options)
 else:
@@ -46,6 +46,6 @@ for line in sys.stdin:
     try:
         client.rpush(key, number)
         say("ok", number)
-    # IndexError: version 4.3 still takes a promoted node for a replica, and so finds no master. The next call works.
+    # IndexError: redis-py 4.3 still treats a promoted node as a replica, and so finds no master. The next call works.
     except (redis.RedisError, OSError, IndexError) as problem:
         say("error", number, type(problem).__name__, problem)

@@ -67,7 +67,7 @@ class FollowIT {
                 first.awaitText("up to date");
                 awaitMoreRounds(other);
                 ask(redis, "CLIENT", "KILL", "TYPE", "replica");
-                first.awaitText("going on");
+                first.awaitText("resuming from");
                 awaitMoreRounds(other);
                 leader.kill();
                 awaitMoreRounds(other);

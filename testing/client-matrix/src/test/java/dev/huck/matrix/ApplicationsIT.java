@@ -93,7 +93,7 @@ class ApplicationsIT {
     }
 
     private static void skip(String name, String remedy) {
-        System.out.println("SKIPPED ApplicationsIT, " + name + ": it is not installed; " + remedy);
+        System.out.println("SKIPPED ApplicationFailoverIT, " + name + ": it is not installed; " + remedy);
     }
 
     /** Waits until each application has made further progress. */

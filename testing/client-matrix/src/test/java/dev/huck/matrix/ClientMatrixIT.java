@@ -38,7 +38,7 @@ class ClientMatrixIT {
     private final List<Executable> expectations = new ArrayList<>();
 
     @ParameterizedTest
-    @MethodSource("dev.huck.matrix.Variant#chosen")
+    @MethodSource("dev.huck.matrix.ClusterVariant#chosen")
     @Timeout(240)
     void clientsGoOnWhenTheLeaderChanges(Variant variant) throws Exception {
         SecureCluster secure = variant.isSecure() ? new SecureCluster(folder) : null;

@@ -59,10 +59,10 @@ final class Cluster {
             } catch (IOException e) {
                 String why = nodes.getFirst() + ": " + Failure.reason(e);
                 if (!wasReached && failures >= nodes.size()) {
-                    throw new Failure("no node can be reached (" + why + "); start one, or say with --to where one is");
+                    throw new Failure("no node can be reached (" + why + "); start a node, or give its address with --to");
                 } else if (System.nanoTime() - start > PATIENCE.toNanos()) {
                     throw new Failure(
-                            "the cluster has taken nothing for " + PATIENCE.toMinutes() + " minutes (" + why + ")");
+                            "the cluster has accepted no request for " + PATIENCE.toMinutes() + " minutes (" + why + ")");
                 } else if (failures % 200 == 2) { // The first failure is not reported, because the import may simply have ended.
                     report.accept("trying again (" + why + ")");
                 }

@@ -125,7 +125,7 @@ final class Connection implements AutoCloseable {
     }
 
     private static IOException foreign() {
-        return new IOException("it does not answer as Redis does; if it wants TLS, write rediss://");
+        return new IOException("the server does not speak the Redis protocol; if it requires TLS, use rediss://");
     }
 
     private Result bulk(int length) throws IOException {

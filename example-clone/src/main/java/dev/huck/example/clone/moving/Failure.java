@@ -26,7 +26,7 @@ final class Failure extends RuntimeException {
     /** Describes an exception for the operator, even if its message is empty or only a host name. */
     static String reason(Throwable cause) {
         if (cause instanceof EOFException) {
-            return "it has closed the connection";
+            return "the server has closed the connection";
         } else if (cause instanceof UnknownHostException) {
             return "there is no such host";
         }

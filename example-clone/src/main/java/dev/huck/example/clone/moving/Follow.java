@@ -47,15 +47,15 @@ final class Follow {
         try {
             copy(batches, replica);
         } catch (Failure e) {
-            String locked = "\nThe cluster refuses writes until it is switched over, or gets the command IMPORT END.";
+            String locked = "\nThe cluster refuses writes until you switch over or send it IMPORT END.";
             throw hasBegun ? new Failure(e.exitCode, e.getMessage() + locked) : e;
         } finally {
             watcher.interrupt();
         }
         if (position == null) {
-            throw new Failure("somebody has sent IMPORT END before the copy was complete");
+            throw new Failure("another client has sent IMPORT END before the copy was complete");
         }
-        report.say("the cluster takes writes now, and no longer follows " + source);
+        report.say("the cluster accepts writes now, and no longer follows " + source);
     }
 
     private void resume(Status status, Source.Info info) throws InterruptedException {
@@ -63,13 +63,13 @@ final class Follow {
         if (found == null || !status.failure().isEmpty()) {
             throw new Failure(
                     Failure.IN_THE_WAY,
-                    "the cluster has a copy that is not complete: unless that is still being made, add --replace to"
-                            + " begin again");
+                    "the cluster's copy is not complete: unless another run is still copying, add --replace to"
+                            + " start again");
         } else if (!info.mayHave(found)) {
             throw new Failure(
                     Failure.IN_THE_WAY,
-                    "the cluster has a copy of another Redis, or of this one before it restarted: add --replace to"
-                            + " delete it, or keep it with the command IMPORT END");
+                    "the cluster has a copy of another Redis, or of this Redis before it restarted: add --replace to"
+                            + " delete the copy, or keep the copy with the command IMPORT END");
         }
         position = run.resume(status).position();
         hasBegun = true;

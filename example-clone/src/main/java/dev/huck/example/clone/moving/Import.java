@@ -33,7 +33,7 @@ final class Import {
         if (status.isImporting() && existing != Existing.REPLACE) {
             throw new Failure(
                     Failure.IN_THE_WAY,
-                    "another import or follow has not ended: add --replace to delete what it has copied, or keep that"
+                    "another import or follow has not ended: add --replace to delete its data, or keep its data"
                             + " with the command IMPORT END");
         } else if (status.hasData() && existing == Existing.REFUSE) {
             throw new Failure(
@@ -52,8 +52,8 @@ final class Import {
         try {
             copy(checked.keys());
         } catch (Failure e) {
-            throw new Failure(e.getMessage() + "\nThe import is not complete. Run it again with --replace, or keep what"
-                    + " is there with the command IMPORT END: until then the cluster refuses writes.");
+            throw new Failure(e.getMessage() + "\nThe import is not complete. Run it again with --replace, or keep the"
+                    + " partial data with the command IMPORT END: until then the cluster refuses writes.");
         }
         run.end();
         report.say("imported " + Report.count(checked.keys(), "key")
@@ -66,7 +66,7 @@ final class Import {
         batches.fill(() -> read(commands));
         for (List<Batch> next = batches.take(1_000); next != null; next = batches.take(1_000)) {
             if (!run.apply(next)) {
-                throw new Failure("somebody has sent IMPORT END");
+                throw new Failure("another client has sent IMPORT END");
             }
             report.progress("copying: " + Report.count(commands.keys(), "key") + " of " + Report.count(keys, "key"));
         }
@@ -77,7 +77,7 @@ final class Import {
             commands.read(in);
         } catch (IOException e) {
             throw new Failure(
-                    file + " can't be imported: " + (e instanceof EOFException ? "it is cut off" : Failure.reason(e)));
+                    file + " can't be imported: " + (e instanceof EOFException ? "the file is cut off" : Failure.reason(e)));
         }
     }
 }

@@ -79,7 +79,7 @@ final class Link extends RedisSocketReplicator {
             public Object parse(OffsetHandler counter) throws IOException { // The library calls this overload only to read replicated commands.
                 long[] length = {0};
                 if (!(super.parse((OffsetHandler) bytes -> length[0] = bytes) instanceof Object[] words)) {
-                    throw new IOException("it has sent something that is not a command");
+                    throw new IOException("the source has sent data that is not a command");
                 }
                 Command command = Command.of(
                         new String((byte[]) words[0], StandardCharsets.UTF_8),
@@ -101,7 +101,7 @@ final class Link extends RedisSocketReplicator {
                 configuration.setReplId(words[1]).setReplOffset(Long.parseLong(words[2]));
             }
             case "LOADING", "NOMASTERLINK" -> throw new IOException(reply);
-            default -> throw new Failure("the source takes no replica; to PSYNC it answers: " + reply);
+            default -> throw new Failure("the source does not accept a replica; its reply to PSYNC is: " + reply);
         }
         SyncMode mode = super.trySync(reply);
         isStreaming = true;
@@ -116,7 +116,7 @@ final class Link extends RedisSocketReplicator {
             return null;
         });
         if (error != null) {
-            throw new IOException("it sends no dump: " + new String(error, StandardCharsets.UTF_8));
+            throw new IOException("the source sends no dump: " + new String(error, StandardCharsets.UTF_8));
         }
     }
 

@@ -131,9 +131,9 @@ public final class Moving {
         flag(
                 spec,
                 "--switch",
-                "while another follow runs: make the source refuse writes, wait for the last one, and let the cluster"
-                        + " take writes");
-        flag(spec, "--finish", "like --switch, but leave the source alone: you have stopped its writes yourself");
+                "while another follow runs: make the source refuse writes, copy its last write, and let the cluster"
+                        + " accept writes");
+        flag(spec, "--finish", "like --switch, but for a source whose writes you have stopped yourself");
         return spec;
     }
 

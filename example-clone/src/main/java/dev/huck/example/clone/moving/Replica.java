@@ -71,10 +71,10 @@ final class Replica implements Link.Receiver {
 
     private void lost(String reason) {
         if (position == null) {
-            throw new Failure("the dump of " + source + " has not arrived: " + reason + ". See its log: if writes"
+            throw new Failure("the dump of " + source + " has not arrived: " + reason + ". See the source's log: if writes"
                     + " have piled up meanwhile, raise its client-output-buffer-limit for replicas");
         } else if (!isLost) {
-            report.say("lost " + source + " (" + reason + "); trying again");
+            report.say("lost the connection to " + source + " (" + reason + "); trying again");
         }
         isLost = true;
     }
@@ -96,7 +96,7 @@ final class Replica implements Link.Receiver {
     @Override
     public void continues() {
         isLost = false;
-        report.say("going on where the cluster had got");
+        report.say("resuming from the cluster's last replication offset");
     }
 
     /**
@@ -109,7 +109,7 @@ final class Replica implements Link.Receiver {
             throw new Failure(
                     Failure.IN_THE_WAY,
                     source + " no longer has the writes that the cluster lacks: it has restarted, or its"
-                            + " repl-backlog-size is too small. The cluster keeps what it has; --replace copies all again");
+                            + " repl-backlog-size is too small. The cluster keeps its data; --replace copies everything again");
         }
         report.say("waiting for the dump of " + source);
     }

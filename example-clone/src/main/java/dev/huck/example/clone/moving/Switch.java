@@ -34,7 +34,7 @@ final class Switch {
     /** Completes the switchover for a source whose writes the operator has already stopped. */
     void finish() throws InterruptedException {
         end(catchUp());
-        report.say("the cluster has all of " + source + ", and takes writes now");
+        report.say("the cluster has all data of " + source + ", and accepts writes now");
     }
 
     void run() throws InterruptedException {
@@ -45,7 +45,7 @@ final class Switch {
         } else {
             resume(before);
         }
-        report.say("Point the application to the cluster now. " + source + " refuses writes until it restarts, or gets "
+        report.say("Point the application to the cluster now. " + source + " refuses writes until it restarts or receives "
                 + undo(before));
     }
 
@@ -66,7 +66,7 @@ final class Switch {
             throw new Failure(e.getMessage() + ". " + source + " refuses writes: " + advice(before));
         }
         long millis = Duration.ofNanos(System.nanoTime() - start).toMillis();
-        report.say("switched: the cluster has everything, and takes writes. Writes stood still for " + millis + " ms");
+        report.say("switched: the cluster has all data, and accepts writes. Writes were paused for " + millis + " ms");
     }
 
     /**
@@ -77,7 +77,7 @@ final class Switch {
         try {
             if (status().isImporting()) {
                 end(catchUp());
-                report.say("switched: the cluster has everything, and takes writes");
+                report.say("switched: the cluster has all data, and accepts writes");
                 return;
             }
         } catch (Failure e) {
@@ -85,7 +85,7 @@ final class Switch {
                     e.getMessage() + ". An earlier --switch has stopped writes at " + source + ": " + advice(before));
         }
         throw new Failure("the cluster follows no Redis, and an earlier --switch has stopped writes at " + source
-                + ". If that copied to this cluster, it has ended: point the application to the cluster");
+                + ". If that switch was to this cluster, it is complete: point the application to the cluster");
     }
 
     /**
@@ -105,7 +105,7 @@ final class Switch {
     private String removeFence(int before) {
         try {
             source.set(FENCE, Integer.toString(before));
-            return "takes writes as before";
+            return "accepts writes as before";
         } catch (Failure e) {
             return "may refuse writes: try again, or send it " + undo(before);
         }
@@ -113,8 +113,8 @@ final class Switch {
 
     private int fence() {
         if (!source.info().isPrimary()) {
-            throw new Failure(source + " is a replica, so writes can't be stopped there: stop them yourself, wait until"
-                    + " it has them all, then use --finish");
+            throw new Failure(source + " is a replica, so writes can't be stopped there: stop the writes yourself, wait until"
+                    + " the replica has received all of them, then use --finish");
         }
         try {
             if (source.setting("min-replicas-max-lag").equals("0")) {
@@ -140,7 +140,7 @@ final class Switch {
             } else if (position == null) {
                 throw new Failure("the cluster's copy is not complete: wait until follow says that it is up to date");
             } else if (!info.mayHave(position)) {
-                throw new Failure("the cluster follows another Redis than " + source + ", or that has restarted");
+                throw new Failure("the cluster follows another Redis than " + source + ", or the source has restarted");
             } else if (position.offset() >= info.offset()) {
                 return status;
             } else if (System.nanoTime() - start > PATIENCE.toNanos()) {

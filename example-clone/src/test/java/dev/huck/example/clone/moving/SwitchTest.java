@@ -71,7 +71,7 @@ class SwitchTest {
         isEndRefused = false;
         run();
         assertTrue(isOpened && isStopped());
-        assertTrue(printed.toString(US_ASCII).strip().endsWith("or gets " + SET + 2));
+        assertTrue(printed.toString(US_ASCII).strip().endsWith("or receives " + SET + 2));
     }
 
     @Test
