@@ -144,7 +144,7 @@ class ImportIT {
                 following.awaitText("up to date");
                 assertFalse((following.commandLine() + following.printed()).contains("ss:word"));
                 new Tool(folder, password, (follow + " --switch").split(" ")).ends(1, "then use --finish");
-                new Tool(folder, password, (follow + " --finish").split(" ")).ends(0, "takes writes now");
+                new Tool(folder, password, (follow + " --finish").split(" ")).ends(0, "accepts writes now");
                 following.ends(0, "no longer follows");
             }
             String append =

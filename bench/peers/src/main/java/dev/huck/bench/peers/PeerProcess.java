@@ -48,7 +48,7 @@ final class PeerProcess {
         String answer = answers.readLine();
         if (answer == null) {
             throw new IOException(
-                    "a node's process has exited:" + Files.readString(errors).strip());
+                    "a node's process has exited: " + Files.readString(errors).strip());
         }
         return answer;
     }

@@ -29,7 +29,7 @@ public record Span(double perSecond, double seconds) {
             operations += sets.run(server, SLICE_SECONDS).perSecond();
             slices++;
             if (slices * SLICE_SECONDS > MOST_SECONDS) {
-                throw new IOException("the measured event has not ended after" + MOST_SECONDS + " s");
+                throw new IOException("the measured event has not ended after " + MOST_SECONDS + " s");
             }
         } while (!over.holds());
         return new Span(operations / slices, (System.nanoTime() - begin) / 1e9);
