@@ -4,7 +4,7 @@ module dev.huck.harness {
     requires transitive dev.huck.raft.api;
     requires static org.jspecify;
 
-    // For tests alone: the benchmarks run without them.
+    // Only tests need these two modules; the benchmarks run without them.
     requires static dev.huck.raft.testkit;
     requires static org.junit.jupiter.api;
 

@@ -1,5 +1,5 @@
 <configuration>
-  <!-- Of the log stores that the laboratory opens itself. Standard output is for figures. -->
+  <!-- Logging of the log stores that huck-crash opens itself. Standard output is for results. -->
   <appender name="ERRORS" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>

@@ -7,9 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Polls with a timeout. */
+/** Polls for a condition or a value until a timeout expires. */
 public final class Await {
-    /** How long anything may take. On a busy machine, raise it with {@code -Dhuck.patience.seconds}. */
+    /** The timeout of every wait in the harness. On a busy machine, raise it with {@code -Dhuck.patience.seconds}. */
     public static final Duration TIMEOUT = Duration.ofSeconds(Integer.getInteger("huck.patience.seconds", 60));
 
     private static final long POLL_MILLIS = 20;
@@ -23,9 +23,10 @@ public final class Await {
     }
 
     /**
-     * Polls until there is a value. An exception ends the wait, and the timeout is an {@link AssertionError}.
+     * Polls until {@code poll} returns a non-null value. An exception ends the wait; a timeout throws an
+     * {@link AssertionError}.
      *
-     * @param what is awaited, for the message after a timeout
+     * @param what describes the awaited value in the timeout message
      */
     public static <T> T value(String what, Callable<@Nullable T> poll) throws Exception {
         long begin = System.nanoTime();
@@ -41,7 +42,7 @@ public final class Await {
         }
     }
 
-    /** Returns null, or fails, until something is available. */
+    /** One attempt to obtain a value; returns null or throws while the value is not available. */
     @FunctionalInterface
     public interface Attempt<T> {
         @Nullable
@@ -49,15 +50,15 @@ public final class Await {
     }
 
     /**
-     * Retries, also after an {@link IOException}, until there is a result.
+     * Retries an attempt, also after an {@link IOException}, until the attempt returns a result.
      *
-     * @param what is awaited, for the message after a timeout
+     * @param what describes the awaited result in the timeout message
      */
     public static <T> T retrying(String what, Attempt<T> attempt) throws IOException {
         return retrying(what, RETRY_NANOS, attempt);
     }
 
-    /** The same with another interval between attempts. */
+    /** Retries an attempt at the given interval until the attempt returns a result or the timeout expires. */
     public static <T> T retrying(String what, long intervalNanos, Attempt<T> attempt) throws IOException {
         long begin = System.nanoTime();
         IOException last = null;

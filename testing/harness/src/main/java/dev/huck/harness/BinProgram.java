@@ -9,7 +9,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A program of the folder bin that runs, as a user calls it, by the Java that runs the tests. */
+/**
+ * A program started through its launcher in {@code bin}, on the JVM of the tests, whose output is read line by line.
+ */
 public final class BinProgram implements AutoCloseable {
     private final Process process;
     private final BufferedReader out;
@@ -22,7 +24,9 @@ public final class BinProgram implements AutoCloseable {
         out = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     }
 
-    /** Everything that it prints from now on up to a line with a text in it, which may never come. */
+    /**
+     * Reads the program's output through the next line that contains {@code until}, or to its end. There is no timeout.
+     */
     public String printed(String until) throws IOException {
         StringBuilder all = new StringBuilder();
         for (String line = out.readLine(); line != null; line = out.readLine()) {
@@ -43,18 +47,18 @@ public final class BinProgram implements AutoCloseable {
         return process.waitFor();
     }
 
-    /** Kills it, and waits. */
+    /** Kills the process and waits for it to exit. */
     public void kill() throws InterruptedException {
         process.destroyForcibly().waitFor();
     }
 
-    /** Asks it to end, and waits a minute for that. */
+    /** Sends SIGTERM, and returns whether the process exited within a minute. */
     public boolean terminate() throws InterruptedException {
         process.destroy();
         return process.waitFor(60, TimeUnit.SECONDS);
     }
 
-    /** Ends it, at first by asking. */
+    /** Sends SIGTERM, and kills the process if it is still running after a minute. */
     @Override
     public void close() throws IOException {
         process.destroy();

@@ -14,14 +14,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Writes and looks for many keys; a key's value is its number. */
+/** Writes many numbered keys and asserts that nodes still have them. The value of each key is its number. */
 public final class Checks {
     private static final int BATCH = 200;
     private static final int SAMPLE = 100;
 
     private Checks() {}
 
-    /** Writes keys through a leader; all are acknowledged. */
+    /** Writes {@code count} numbered keys through the leader, and asserts that every write is acknowledged. */
     public static void fill(NodeProcess leader, String prefix, int count) throws IOException {
         try (Wire wire = new Wire(leader.port())) {
             for (int from = 0; from < count; from += BATCH) {
@@ -36,10 +36,10 @@ public final class Checks {
         }
     }
 
-    /** Some of so many keys are there for redis-cli too, where there is one. */
+    /** Asserts that redis-cli, if it is installed, reads the right values for a sample of the numbered keys. */
     public static void showsToRedisCli(NodeProcess node, String prefix, int count) throws Exception {
         if (!Programs.exists("redis-cli")) {
-            Programs.note("redis-cli is not on the path, and reads no sample");
+            Programs.note("redis-cli is not on the path, so no sample is read with it");
             return;
         }
         StringBuilder commands = new StringBuilder();
@@ -58,7 +58,7 @@ public final class Checks {
         assertEquals(0, cli.waitFor());
     }
 
-    /** Every one of so many keys is there. */
+    /** Asserts that the node has all {@code count} numbered keys. */
     public static void holds(NodeProcess node, String prefix, int count) throws IOException {
         List<String> keys = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -67,10 +67,10 @@ public final class Checks {
         holds(node, keys, prefix.length());
     }
 
-    /** Every key that a writer had acknowledged is there. */
+    /** Asserts that the node has every key whose write was acknowledged to the writer. */
     public static void holds(NodeProcess node, Writer writer) throws IOException {
         List<String> keys = writer.acknowledged().stream().map(writer::key).toList();
-        assertTrue(keys.size() > 10, "only " + keys.size() + " writes: the test says little");
+        assertTrue(keys.size() > 10, "only " + keys.size() + " writes: too few for a meaningful test");
         holds(node, keys, writer.key(0).length() - 1);
     }
 
@@ -87,7 +87,10 @@ public final class Checks {
         }
     }
 
-    /** Waits for a snapshot of all that a node has applied. SAVE may be content with one that was begun earlier. */
+    /**
+     * Waits for a snapshot that covers every entry the node has applied. SAVE is repeated, because it may return after
+     * a snapshot that started earlier.
+     */
     public static void snapshot(NodeProcess node) throws Exception {
         long applied = Long.parseLong(node.stats().get("applied_index"));
         Await.value("a snapshot at " + applied, () -> {
@@ -96,7 +99,9 @@ public final class Checks {
         });
     }
 
-    /** A log is kept from the snapshot before the newest, so it takes two. */
+    /**
+     * Compacts the leader's log. This takes two snapshots, because the log is kept from the second newest snapshot on.
+     */
     public static void compact(NodeProcess leader) throws Exception {
         snapshot(leader);
         long first = Long.parseLong(leader.stats().get("last_snapshot_index"));
@@ -107,7 +112,7 @@ public final class Checks {
         });
     }
 
-    /** Everything that a node holds itself, without asking the leader. */
+    /** Reads all keys and values from the node's local state, without involving the leader. */
     public static Map<String, String> contents(NodeProcess node) throws IOException {
         Map<String, String> contents = new TreeMap<>();
         try (Wire wire = new Wire(node.port())) {
@@ -126,7 +131,10 @@ public final class Checks {
         return contents;
     }
 
-    /** All live nodes hold the same; at the full size also after a restart of all. */
+    /**
+     * Asserts that all live nodes have the same data; with {@code -Dhuck.it.full=true}, also after restarting all
+     * nodes.
+     */
     public static void sameEverywhere(ClusterProcesses cluster) throws Exception {
         compare(cluster);
         if (Size.IS_FULL) {
@@ -149,11 +157,11 @@ public final class Checks {
             assertEquals(
                     List.of(),
                     differences(first, contents(node)),
-                    node.address() + " beside " + nodes.get(0).address());
+                    node.address() + " compared with " + nodes.get(0).address());
         }
     }
 
-    /** The first of the keys that two nodes do not hold alike. */
+    /** Returns the first ten keys whose values differ between two nodes. */
     private static List<String> differences(Map<String, String> one, Map<String, String> other) {
         Set<String> keys = new TreeSet<>(one.keySet());
         keys.addAll(other.keySet());

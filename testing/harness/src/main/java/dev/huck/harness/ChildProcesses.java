@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Child processes of a run. They and their files are removed however the run ends. */
+/** Tracks the child processes of a run, and kills them and deletes their files however the JVM exits. */
 public final class ChildProcesses implements Starter, AutoCloseable {
     private final AutoCloseable cleanup;
     private final List<Process> running = new ArrayList<>();
@@ -12,7 +12,7 @@ public final class ChildProcesses implements Starter, AutoCloseable {
     private boolean ended;
 
     /**
-     * Creates an empty set.
+     * Registers the shutdown hook that kills the child processes.
      *
      * @param cleanup closed when all processes have ended, to delete their files
      */
@@ -55,7 +55,7 @@ public final class ChildProcesses implements Starter, AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(atExit);
         } catch (IllegalStateException e) {
-            // The program is shutting down, and the hook has run.
+            // The JVM is already shutting down, so the hook cannot be removed.
         }
     }
 }

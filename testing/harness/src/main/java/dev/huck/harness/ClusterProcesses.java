@@ -11,12 +11,15 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes in processes of their own on this machine, and what one wants to know of them. */
+/** A cluster of node processes on this machine, with methods that wait for a leader, for voters and for replication. */
 public final class ClusterProcesses implements AutoCloseable {
-    /** The same as {@link Await#TIMEOUT}. */
+    /** The timeout of every wait; equal to {@link Await#TIMEOUT}. */
     public static final Duration PATIENCE = Await.TIMEOUT;
 
-    /** Options with which a busy machine neither causes an election nor makes a hand-over or a change of members give up. */
+    /**
+     * Election timeouts so long that a busy machine neither triggers an election nor aborts a leadership transfer or a
+     * membership change.
+     */
     public static final List<String> LONG_TIMEOUTS =
             List.of("--election-timeout-min", "5s", "--election-timeout-max", "8s");
 
@@ -30,23 +33,26 @@ public final class ClusterProcesses implements AutoCloseable {
     private NodeProcess.Dialer dialer = NodeProcess.Dialer.PLAIN;
 
     /**
-     * No nodes yet.
+     * Creates an empty cluster whose nodes will listen on the loopback interface.
      *
-     * @param folder takes a folder for each
-     * @param options for each
+     * @param folder the parent of the nodes' folders
+     * @param options the command-line options of every node
      */
     public ClusterProcesses(Path folder, String... options) {
         this(folder, () -> new Place("127.0.0.1", Ports.free(), List.of()), options);
     }
 
-    /** The same, on other addresses than loopback's. */
+    /** Creates an empty cluster whose nodes get their addresses from the given locator. */
     public ClusterProcesses(Path folder, Places places, String... options) {
         this.folder = folder;
         this.places = places;
         this.options = List.of(options);
     }
 
-    /** No nodes yet, for a test in which no leader dies: one leads until it hands over, and commands wait for the next. */
+    /**
+     * Creates an empty cluster for a test that kills no leader: the leader changes only by a transfer, and commands
+     * wait for the new leader.
+     */
     public static ClusterProcesses steady(Path folder, String... options) {
         List<String> all = new ArrayList<>(List.of(options));
         all.addAll(LONG_TIMEOUTS);
@@ -55,23 +61,23 @@ public final class ClusterProcesses implements AutoCloseable {
     }
 
     /**
-     * Where a node is to run.
+     * The address at which a node runs, and the command that starts the node there.
      *
-     * @param host the address on which it listens
-     * @param port the port
-     * @param through the program that starts it there; empty if none is needed
+     * @param host the address on which the node listens
+     * @param port the port on which the node listens
+     * @param through a command that wraps the launcher, such as {@code ip netns exec}; may be empty
      */
     public record Place(String host, int port, List<String> through) {}
 
-    /** Finds a place for one more node. */
+    /** Allocates the address of each new node. */
     @FunctionalInterface
     public interface Places {
         Place next() throws Exception;
     }
 
     /**
-     * Starts all missing nodes at once, and waits until that many vote and know it. The first node of a new cluster creates it
-     * and leads; the others join through it, in any order.
+     * Starts all missing nodes at once, and waits until the cluster has {@code size} voters that have caught up. The
+     * first node of a new cluster creates the cluster and leads; the other nodes join through the first, in any order.
      */
     public ClusterProcesses grow(int size) throws Exception {
         return orClose(() -> {
@@ -88,7 +94,10 @@ public final class ClusterProcesses implements AutoCloseable {
         });
     }
 
-    /** The same, but each node votes before the next one starts, so the members are in the order of {@link #nodes}. */
+    /**
+     * Like {@link #grow}, but each node becomes a voter before the next starts, so the members are in the order of
+     * {@link #nodes}.
+     */
     public ClusterProcesses growOneByOne(int size) throws Exception {
         do {
             grow(Math.min(size, nodes.size() + 1));
@@ -103,7 +112,10 @@ public final class ClusterProcesses implements AutoCloseable {
         return this;
     }
 
-    /** Kills all nodes after a failure: in {@code try (var cluster = new ClusterProcesses(…).grow(3))} nobody else can. */
+    /**
+     * Kills all nodes if the start fails, because {@code try (var cluster = new ClusterProcesses(…).grow(3))} would not
+     * close the cluster then.
+     */
     private ClusterProcesses orClose(Callable<ClusterProcesses> start) throws Exception {
         try {
             return start.call();
@@ -113,7 +125,7 @@ public final class ClusterProcesses implements AutoCloseable {
         }
     }
 
-    /** Starts one more node, which joins through the first that is alive, and does not wait until it votes. */
+    /** Starts one more node, which joins through the first live node. Does not wait until the new node is a voter. */
     public NodeProcess add(String... more) throws Exception {
         return prepareJoining(more).start();
     }
@@ -128,7 +140,7 @@ public final class ClusterProcesses implements AutoCloseable {
         return prepare(all);
     }
 
-    /** One more node, not started yet, with all its options. */
+    /** Adds a node with exactly the given options, without starting its process. */
     public NodeProcess prepare(List<String> all) throws Exception {
         Place place = places.next();
         NodeProcess node = new NodeProcess(folder.resolve("node" + ++made), place.host(), place.port(), all);
@@ -136,24 +148,24 @@ public final class ClusterProcesses implements AutoCloseable {
         return node;
     }
 
-    /** From now on starts nodes with that launcher of {@code bin} in place of {@code clone}. */
+    /** Sets the launcher in {@code bin} for nodes that are added later; the default is {@code clone}. */
     public ClusterProcesses launcher(String name) {
         launcher = name;
         return this;
     }
 
-    /** From now on starts nodes with these flags for the JVM in place of the launcher's. */
+    /** Sets the JVM flags for nodes that are added later; they replace the launcher's flags. */
     public void jvm(String flags) {
         jvmFlags = flags;
     }
 
-    /** Nodes that are started from now on are asked through such connections. */
+    /** Sets how the test connects to nodes that are added later. */
     public ClusterProcesses askedBy(NodeProcess.Dialer other) {
         dialer = other;
         return this;
     }
 
-    /** What every node is started with. */
+    /** Returns the command-line options that all nodes share. */
     public List<String> options() {
         return options;
     }
@@ -170,7 +182,7 @@ public final class ClusterProcesses implements AutoCloseable {
         return alive().stream().filter(node -> node != one).toList();
     }
 
-    /** The node that leads, in its own opinion and in that of most others. */
+    /** Waits for a node that reports itself as leader and that a majority of the live nodes name as leader. */
     public NodeProcess awaitLeader() throws Exception {
         return awaitLeader(alive());
     }
@@ -199,7 +211,7 @@ public final class ClusterProcesses implements AutoCloseable {
         }
     }
 
-    /** Waits until that many vote, and nobody else belongs to the cluster. */
+    /** Waits until the cluster has exactly {@code count} members, all of them voters. */
     public void awaitVoters(int count) throws Exception {
         await(count + " voters", () -> {
             for (NodeProcess node : alive()) {
@@ -216,8 +228,8 @@ public final class ClusterProcesses implements AutoCloseable {
     }
 
     /**
-     * Waits until the last change of members is committed. A new voter counts as one before that, but other changes are refused,
-     * and the old voters still need a quorum of their own.
+     * Waits until the last membership change is committed. A new voter is counted before the commit, but until then
+     * further changes are refused, and the old voters still need a quorum of their own.
      */
     public void awaitSettled() throws Exception {
         await("a settled configuration", () -> {
@@ -230,13 +242,13 @@ public final class ClusterProcesses implements AutoCloseable {
     }
 
     /**
-     * Waits until every live node has applied what the leader's log holds by now. What is committed would say too little:
-     * who has just become leader learns that only when the entry that opens its term is committed.
+     * Waits until every live node has applied the leader's current last log entry. The commit index would not do as a
+     * target: a new leader learns it only when the first entry of its term is committed.
      */
     public void awaitCaughtUp() throws Exception {
         NodeProcess leader = awaitLeader();
         long goal = Long.parseLong(leader.stats().getOrDefault("last_log_index", "0"));
-        await("everybody at index " + goal, () -> {
+        await("all nodes to apply index " + goal, () -> {
             for (NodeProcess node : alive()) {
                 if (Long.parseLong(node.stats().getOrDefault("applied_index", "-1")) < goal) {
                     return null;
@@ -246,7 +258,7 @@ public final class ClusterProcesses implements AutoCloseable {
         });
     }
 
-    /** Waits until the leader's {@code RAFT CONFIG} has that value under that name. */
+    /** Waits until the named field of the leader's {@code RAFT CONFIG} has the wanted value. */
     public void awaitConfig(String name, Object wanted) throws Exception {
         await(name + " " + wanted, () -> {
             return awaitLeader().ask("RAFT", "CONFIG") instanceof List<?> config
@@ -256,14 +268,14 @@ public final class ClusterProcesses implements AutoCloseable {
         });
     }
 
-    /** Waits until a node has got back what it may have forgotten. */
+    /** Waits until a node has recovered the log entries that it may have lost. */
     public static void awaitRecovered(NodeProcess node) throws Exception {
         await(
-                "the node recovered",
+                "the node to recover",
                 () -> node.info("raft").getOrDefault("raft_recovering", "").equals("no") ? node : null);
     }
 
-    /** The same as {@link Await#value}. */
+    /** Polls until the condition returns a non-null value; see {@link Await#value}. */
     public static <T> T await(String what, Callable<@Nullable T> condition) throws Exception {
         return Await.value(what, condition);
     }

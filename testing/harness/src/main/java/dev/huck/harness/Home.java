@@ -2,11 +2,14 @@ package dev.huck.harness;
 
 import java.nio.file.Path;
 
-/** The root of the repository. The build and the launchers pass it in the system property {@code huck.home}. */
+/**
+ * Resolves paths against the repository root, which the build and the launchers pass in the system property
+ * {@code huck.home}.
+ */
 public final class Home {
     private Home() {}
 
-    /** The absolute path of the root. */
+    /** Returns the absolute path of the repository root. */
     public static Path root() {
         String home = System.getProperty("huck.home");
         if (home == null) {
@@ -20,7 +23,7 @@ public final class Home {
         return root().resolve(path);
     }
 
-    /** The launcher of that name in {@code bin}. */
+    /** Returns the path of the named launcher script in {@code bin}. */
     public static Path bin(String name) {
         return resolve("bin").resolve(name);
     }

@@ -3,11 +3,14 @@ package dev.huck.harness;
 import java.util.List;
 import java.util.Map;
 
-/** The environment in which the launchers of {@code bin} run. */
+/** Sets up the environment variables with which tests run the launcher scripts in {@code bin}. */
 final class Launchers {
     private Launchers() {}
 
-    /** Without the caller's settings for Huck. The launcher builds nothing, and uses the Java that runs this code. */
+    /**
+     * Returns a process builder without the caller's {@code HUCK_} variables, whose launcher builds nothing and uses
+     * the current JVM.
+     */
     static ProcessBuilder builder(List<String> command) {
         ProcessBuilder builder = new ProcessBuilder(command);
         Map<String, String> environment = builder.environment();

@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A node in a process of its own, started as a user starts it: by bin/clone, or another launcher of bin. */
+/** One node process, started as a user would start it: through {@code bin/clone} or another launcher in {@code bin}. */
 public final class NodeProcess implements AutoCloseable {
     private static final long TIMEOUT_MILLIS = Await.TIMEOUT.toMillis();
     /**
-     * The launcher's flags, and only the quick one of the JVM's compilers: most nodes of the tests live for seconds, and half
-     * of what they cost is to compile.
+     * The launcher's JVM flags, plus a restriction to the C1 compiler: most test nodes live for seconds, and JIT
+     * compilation is half of their CPU time.
      */
     public static final String QUICK_JVM = "-XX:+UseSerialGC -Xms16m -XX:-UsePerfData -XX:TieredStopAtLevel=1"
             + " -Xlog:disable -Xlog:all=warning:stderr";
@@ -31,7 +31,7 @@ public final class NodeProcess implements AutoCloseable {
     private List<String> options;
     private List<String> prefix = List.of();
     private String launcher = "clone";
-    /** In place of the launcher, unless empty. */
+    /** The command that replaces the launcher; empty to use the launcher. */
     private List<String> program = List.of();
 
     private @Nullable Path typedIn;
@@ -41,7 +41,7 @@ public final class NodeProcess implements AutoCloseable {
     private @Nullable Process process;
     private Dialer dialer = Dialer.PLAIN;
 
-    /** How a test connects to a node, and logs in if it has to. */
+    /** Opens a test's connection to a node, and logs in if necessary. */
     @FunctionalInterface
     public interface Dialer {
         Dialer PLAIN = (host, port) -> new Wire(host, port, 20_000);
@@ -50,16 +50,16 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /**
-     * A node that is not started yet.
+     * Describes a node on the loopback interface, without starting its process.
      *
-     * @param folder its own: the data and what it prints
-     * @param options beside the port and the directory
+     * @param folder the node's own folder, for its data and its output
+     * @param options command-line options other than the port and the data directory
      */
     public NodeProcess(Path folder, int port, List<String> options) {
         this(folder, "127.0.0.1", port, options);
     }
 
-    /** The same, to listen on another address than loopback. */
+    /** Describes a node that listens on the given host, without starting its process. */
     public NodeProcess(Path folder, String host, int port, List<String> options) {
         this.folder = folder;
         this.host = host;
@@ -67,66 +67,72 @@ public final class NodeProcess implements AutoCloseable {
         this.options = List.copyOf(options);
     }
 
-    /** From now on starts it through another program, which is to run what comes after its own arguments. */
+    /**
+     * Wraps later starts of the node in another program, such as strace, that runs the command following its own
+     * arguments.
+     */
     public NodeProcess through(List<String> program) {
         prefix = List.copyOf(program);
         return this;
     }
 
-    /** From now on asks it through such connections. */
+    /** Sets how the test connects to this node. */
     public NodeProcess askedBy(Dialer other) {
         dialer = other;
         return this;
     }
 
-    /** From now on starts another program in place of this build's launcher: a node of the release, say. */
+    /** Makes later starts run the given command instead of this build's launcher, for example a released version. */
     public NodeProcess program(List<String> command) {
         program = List.copyOf(command);
         return this;
     }
 
-    /** From now on starts this build's launcher again. */
+    /** Makes later starts use this build's launcher again. */
     public NodeProcess thisBuild() {
         return program(List.of());
     }
 
-    /** From now on starts it with that launcher of {@code bin}, such as {@code coordinator}. */
+    /** Makes later starts use the named launcher in {@code bin}, such as {@code coordinator}. */
     public NodeProcess launcher(String name) {
         launcher = name;
         return thisBuild();
     }
 
-    /** From now on starts it in that working directory with its options alone, so they have to name its port. */
+    /**
+     * Makes later starts run in the given working directory without the added {@code -p} and {@code -d}, so the options
+     * must name the port.
+     */
     public NodeProcess asTypedIn(Path directory) {
         typedIn = directory;
         return this;
     }
 
-    /** From now on gives the launcher that folder of jars, or none, in place of the caller's {@code HUCK_JARS}. */
+    /** Sets the launcher's {@code HUCK_JARS} folder, or none if null, instead of inheriting the caller's. */
     public NodeProcess extraJars(@Nullable Path jars) {
         extraJars = jars == null ? null : jars.toString();
         return this;
     }
 
-    /** From now on starts its process through that. */
+    /** Sets the starter that creates the node's process. */
     public NodeProcess startedBy(Starter other) {
         starter = other;
         return this;
     }
 
-    /** From now on starts it with these flags for the JVM in place of the launcher's. */
+    /** Sets JVM flags that replace the launcher's flags in later starts. */
     public NodeProcess jvm(String flags) {
         jvmFlags = flags;
         return this;
     }
 
-    /** From now on starts it with the launcher's flags for the JVM. */
+    /** Makes later starts use the launcher's own JVM flags. */
     public NodeProcess jvmAsShipped() {
         jvmFlags = null;
         return this;
     }
 
-    /** From now on starts it with an option and its value beside the others. */
+    /** Adds an option and its value for later starts. */
     public NodeProcess with(String option, String value) {
         List<String> changed = new ArrayList<>(options);
         changed.addAll(List.of(option, value));
@@ -134,7 +140,7 @@ public final class NodeProcess implements AutoCloseable {
         return this;
     }
 
-    /** From now on starts it without an option and its value. */
+    /** Removes an option and its value for later starts. */
     public NodeProcess without(String option) {
         List<String> changed = new ArrayList<>(options);
         int at = changed.indexOf(option);
@@ -144,21 +150,21 @@ public final class NodeProcess implements AutoCloseable {
         return this;
     }
 
-    /** The same node, with its directory, at another port; this one must not run any more. */
+    /** Returns a node with the same data directory at another port. This node's process must have exited. */
     public NodeProcess elsewhere(int otherPort) {
         return new NodeProcess(folder, host, otherPort, options).launcher(launcher);
     }
 
-    /** Starts it and waits until it listens. */
+    /** Starts the node and waits until it listens. */
     public NodeProcess start(String... more) throws Exception {
         launch(more);
         awaitListening();
         return this;
     }
 
-    /** Waits until it listens. */
+    /** Waits until the node listens. */
     public void awaitListening() throws Exception {
-        // The first start with a Java makes the archive of classes, which the launcher allows more than a minute.
+        // The first start on a JVM creates the class archive, for which the launcher allows more than a minute.
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(3 * TIMEOUT_MILLIS);
         while (!printed().contains("listening on " + address())) {
             if (!process().isAlive() || System.nanoTime() > deadline) {
@@ -170,7 +176,7 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    /** Lets the JVM print what its threads do, if it can. */
+    /** Makes the node's JVM print a thread dump, if the process is still alive. */
     private void dumpThreads() throws Exception {
         if (process().isAlive()) {
             signal("QUIT");
@@ -180,7 +186,7 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    /** Starts it to answer reads at another consistency than before. */
+    /** Starts the node with a different read consistency level. */
     public NodeProcess startAt(String consistency) throws Exception {
         List<String> changed = new ArrayList<>(options);
         int at = changed.indexOf("--consistency");
@@ -193,7 +199,7 @@ public final class NodeProcess implements AutoCloseable {
         return start();
     }
 
-    /** Starts it, in the directory {@code data} unless told another, and does not wait. */
+    /** Starts the node without waiting. The data directory is {@code data} unless the options name another. */
     public void launch(String... more) throws IOException {
         Files.createDirectories(folder);
         List<String> command = new ArrayList<>(prefix);
@@ -223,18 +229,18 @@ public final class NodeProcess implements AutoCloseable {
             environment.put("HUCK_JVM", jvmFlags);
         }
         process = starter.start(builder);
-        // One that refuses to start may have ended already.
+        // A node that refuses to start may have exited already, and then has no start time.
         Files.writeString(
                 folder.resolve("pid"),
                 process().pid() + " " + process().info().startInstant().orElse(Instant.EPOCH));
     }
 
-    /** Ends the process of a node in that folder, if it still runs: one whose test was killed. */
+    /** Kills the node process recorded in the folder, if it still runs because its test was killed. */
     public static void endLeftOver(Path folder) throws IOException {
         Path file = folder.resolve("pid");
         if (Files.exists(file)) {
             String[] left = Files.readString(file).split(" ");
-            // Another process may have its number by now; but not the same begin.
+            // Another process may have reused the pid, but its start time would differ.
             ProcessHandle.of(Long.parseLong(left[0]))
                     .filter(process -> process.info()
                             .startInstant()
@@ -260,7 +266,7 @@ public final class NodeProcess implements AutoCloseable {
         return port;
     }
 
-    /** The process's id: the launcher becomes the node. */
+    /** Returns the pid of the node; the launcher script execs the JVM, so both have the same pid. */
     public long pid() {
         return process().pid();
     }
@@ -277,18 +283,18 @@ public final class NodeProcess implements AutoCloseable {
         return process != null && process.isAlive();
     }
 
-    /** Kills it as a power cut would, as far as the process is concerned. */
+    /** Kills the node with SIGKILL and waits for it to exit. */
     public void kill() throws InterruptedException {
         process().destroyForcibly();
         process().waitFor();
     }
 
-    /** The same, whether it still runs or not, and without waiting for its end. */
+    /** Sends SIGKILL if the node still runs, and does not wait for it to exit. */
     public void killSoon() {
         process().destroyForcibly();
     }
 
-    /** Asks it to stop, and returns its exit code. */
+    /** Stops the node with SIGTERM and returns its exit code. */
     public int terminate() throws InterruptedException {
         process().destroy();
         return awaitExit();
@@ -296,12 +302,12 @@ public final class NodeProcess implements AutoCloseable {
 
     public int awaitExit() throws InterruptedException {
         if (!process().waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
-            throw new AssertionError("node " + port + " does not end");
+            throw new AssertionError("node " + port + " did not exit");
         }
         return process().exitValue();
     }
 
-    /** Stops its clock: it stays connected and does nothing. */
+    /** Suspends the node with SIGSTOP: its connections stay open, but it does nothing. */
     public void pause() throws IOException {
         Signals.pause(process());
     }
@@ -310,24 +316,27 @@ public final class NodeProcess implements AutoCloseable {
         Signals.resume(process());
     }
 
-    /** Sends a signal and does not wait for what it does. */
+    /** Sends a signal to the node and does not wait for the effect. */
     public void signal(String name) throws IOException {
         Signals.send(process(), name);
     }
 
-    /** What it printed on standard output since it was started last. */
+    /** Returns the node's standard output since its last start. */
     public String printed() throws IOException {
         Path out = folder.resolve("out");
         return Files.exists(out) ? Files.readString(out) : "";
     }
 
-    /** What it printed on standard error since it was made. */
+    /** Returns the node's standard error from all its starts. */
     public String complained() throws IOException {
         Path err = folder.resolve("err");
         return Files.exists(err) ? Files.readString(err) : "";
     }
 
-    /** The lines of that, without the warnings of a slow machine and of little space, which come or not by chance. */
+    /**
+     * Returns the lines of standard error, without the warnings about a slow machine or low disk space, which appear at
+     * random.
+     */
     public List<String> complaints() throws IOException {
         return complained()
                 .lines()
@@ -336,7 +345,7 @@ public final class NodeProcess implements AutoCloseable {
                 .toList();
     }
 
-    /** Leaves a mark in what it printed on standard error, for whoever reads it after a failure. */
+    /** Appends a marker line to the node's standard error file, to help diagnose a failed test. */
     public void note(String text) throws IOException {
         Files.writeString(
                 folder.resolve("err"), "--- " + text + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
@@ -348,7 +357,7 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    /** The reply with its type; an error if the node does not answer. */
+    /** Sends a command and returns the typed reply, or an error result if the node does not answer. */
     public Result result(Object... words) {
         try (Wire wire = dialer.dial(host, port)) {
             return wire.result(words);
@@ -357,14 +366,14 @@ public final class NodeProcess implements AutoCloseable {
         }
     }
 
-    /** The same as {@link #ask} for a command that may be done twice, whatever elections there are: see {@link Wire#insist}. */
+    /** Like {@link #ask}, but retries an idempotent command across leader changes; see {@link Wire#insist}. */
     public @Nullable Object insist(Object... words) throws IOException {
         try (Wire wire = dialer.dial(host, port)) {
             return wire.insist(List.<Object[]>of(words)).get(0);
         }
     }
 
-    /** RAFTSTATS as names and values; empty where nobody answers. */
+    /** Returns the fields of RAFTSTATS; empty if the node does not answer. */
     public Map<String, String> stats() {
         Map<String, String> stats = new TreeMap<>();
         try {
@@ -374,12 +383,12 @@ public final class NodeProcess implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            // Down, or going down.
+            // The node is down or shutting down.
         }
         return stats;
     }
 
-    /** A section of INFO as names and values; empty where nobody answers. */
+    /** Returns the fields of an INFO section; empty if the node does not answer. */
     public Map<String, String> info(String section) {
         Map<String, String> lines = new TreeMap<>();
         try {
@@ -390,12 +399,12 @@ public final class NodeProcess implements AutoCloseable {
                 });
             }
         } catch (IOException e) {
-            // Down, or going down.
+            // The node is down or shutting down.
         }
         return lines;
     }
 
-    /** Kills it, paused or not. */
+    /** Kills the node, even if it is paused. */
     @Override
     public void close() {
         if (isAlive()) {

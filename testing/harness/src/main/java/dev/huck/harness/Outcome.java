@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How a program has ended.
+ * The exit code and the output of a program that has finished.
  *
- * @param code its exit code
- * @param out its standard output
- * @param err its standard error
+ * @param code the program's exit code
+ * @param out the program's standard output
+ * @param err the program's standard error
  */
 public record Outcome(int code, String out, String err) {
-    /** Runs a program to its end, in a folder that also takes its output. */
+    /** Runs a program to completion in a folder, which also receives the output files. */
     public static Outcome of(Path folder, List<String> command) throws IOException, InterruptedException {
         Path out = folder.resolve("out");
         Path err = folder.resolve("err");

@@ -4,13 +4,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
 
-/** Programs that a test needs and a machine may lack. */
+/** Checks whether external programs are installed, and skips tests that need a missing program. */
 public final class Programs {
     private Programs() {}
 
     public static boolean exists(String name) {
         String path = System.getenv().getOrDefault("PATH", "");
-        // A whole path stays as it is.
+        // An absolute name resolves to itself.
         for (String folder : path.split(java.io.File.pathSeparator)) {
             if (!folder.isEmpty() && Files.isExecutable(Path.of(folder).resolve(name))) {
                 return true;
@@ -19,20 +19,20 @@ public final class Programs {
         return false;
     }
 
-    /** Skips the test, and says so, where the program is missing. */
+    /** Skips the test, and prints the reason, if the program is not installed. */
     public static void require(String name) {
         if (!exists(name)) {
             skip(name + " is not on the path");
         }
     }
 
-    /** Skips the test and says why, in a line that the build collects. */
+    /** Skips the test and prints the reason in a SKIPPED line, which the build collects. */
     public static void skip(String why) {
         note(why);
         Assumptions.abort(why);
     }
 
-    /** Says that a part of a test is left out, and why, in a line that the build collects. */
+    /** Prints a SKIPPED line, which the build collects, to report that part of a test is left out. */
     public static void note(String why) {
         System.out.println("SKIPPED "
                 + StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)

@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Takes one reply and makes it a value; complains about none, and about two. */
+/**
+ * Records one reply and converts it to a {@link Result}; the conversion fails if there is no complete reply, or more
+ * than one.
+ */
 public final class RecordedReply implements Reply {
     private final List<Result> elements = new ArrayList<>();
     private final List<Integer> sizes = new ArrayList<>();
@@ -16,12 +19,15 @@ public final class RecordedReply implements Reply {
 
     public RecordedReply() {}
 
-    /** Its parts as the older protocol has them: kind, then text, number or size; or null. One byte is one character. */
+    /**
+     * Returns the reply's elements in RESP2 notation: the type character and then the text, number or size; or "null".
+     * Each byte is one character.
+     */
     public List<String> spelled() {
         return spelled;
     }
 
-    /** The same in RESP3. */
+    /** Returns the reply's elements in RESP3 notation. */
     public List<String> spelled3() {
         return spelled3;
     }
@@ -41,7 +47,7 @@ public final class RecordedReply implements Reply {
         return reply;
     }
 
-    /** The reply, once it is whole. */
+    /** Returns the recorded reply, which must be complete. */
     public Result result() {
         int[] at = {0};
         Result result = read(at);

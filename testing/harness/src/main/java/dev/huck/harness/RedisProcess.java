@@ -7,16 +7,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The process of a redis-server on loopback. It saves no dump by itself. */
+/** A redis-server process on the loopback interface, with automatic RDB saves turned off. */
 public final class RedisProcess implements AutoCloseable {
     private final int port;
     private final Process process;
 
     /**
-     * Starts it, and waits until it has loaded its files.
+     * Starts the server and waits until it has loaded its data files.
      *
-     * @param program {@code redis-server}, or another one with its options
-     * @param folder for its files and its output
+     * @param program {@code redis-server}, or a compatible server that takes the same options
+     * @param folder the folder for the server's data files and log
      */
     public RedisProcess(Starter starter, String program, Path folder, int port, List<String> options)
             throws IOException {
@@ -57,12 +57,12 @@ public final class RedisProcess implements AutoCloseable {
         return process.pid();
     }
 
-    /** Kills it, and waits for its end. */
+    /** Kills the server and waits for it to exit. */
     public void kill() {
         process.destroyForcibly().onExit().join();
     }
 
-    /** Asks it to stop, and kills it if that takes too long. */
+    /** Sends SIGTERM, and kills the server if it is still running after ten seconds. */
     @Override
     public void close() {
         process.destroy();

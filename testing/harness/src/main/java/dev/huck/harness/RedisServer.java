@@ -15,17 +15,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A real redis-server, to compare with. */
+/** A real redis-server and a connection to it, for comparing Redis's replies with the clone's. */
 public final class RedisServer implements AutoCloseable {
     private final RedisProcess process;
     private final Connection connection;
 
-    /** Starts one with its files in a folder, and waits until it has loaded them. */
+    /** Starts redis-server with its data files in a folder, and waits until it has loaded them. */
     public RedisServer(Path folder, String... options) throws Exception {
         this("redis-server", folder, options);
     }
 
-    /** The same with another program. */
+    /** Starts the named Redis-compatible server, and waits until it has loaded its data files. */
     public RedisServer(String program, Path folder, String... options) throws Exception {
         List<String> all =
                 new ArrayList<>(List.of("--enable-debug-command", "local", "--repl-diskless-sync-delay", "0"));
@@ -52,7 +52,7 @@ public final class RedisServer implements AutoCloseable {
         process.close();
     }
 
-    /** A client that speaks the older protocol unless it says {@code HELLO 3}. */
+    /** A client connection that uses RESP2 until it sends {@code HELLO 3}. */
     public static final class Connection implements AutoCloseable {
         private final Socket socket;
         private final InputStream in;
@@ -76,7 +76,7 @@ public final class RedisServer implements AutoCloseable {
             return next();
         }
 
-        /** The next reply, or message to a subscriber. */
+        /** Reads the next reply or pub/sub message. */
         public RecordedReply next() throws IOException {
             RecordedReply reply = new RecordedReply();
             read(reply);

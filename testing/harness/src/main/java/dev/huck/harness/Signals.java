@@ -14,7 +14,7 @@ public final class Signals {
 
     /** Sends a signal such as {@code TERM}, and does not wait for its effect. */
     public static void send(Process process, String name) throws IOException {
-        // The shell's built-in, because not every system has the program.
+        // Uses the shell's built-in kill, because not every system has the kill program.
         Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
                 .redirectErrorStream(true)
                 .start();
@@ -24,14 +24,14 @@ public final class Signals {
     }
 
     /**
-     * Stops a process: it stays connected and does nothing. The signal is delivered to one thread, and the others run on until
-     * that one gets a processor; so this waits until all of them have stopped.
+     * Suspends a process with SIGSTOP, and waits until all its threads have stopped. The signal is delivered to one
+     * thread, and the other threads keep running until that thread is scheduled.
      */
     public static void pause(Process process) throws IOException {
         send(process, "STOP");
         Path tasks = Path.of("/proc/" + process.pid() + "/task");
         if (Files.isDirectory(tasks)) {
-            // A thread that is just ending causes an IOException.
+            // A thread that is exiting causes an IOException, so the check is retried.
             Await.retrying("stop of process " + process.pid(), POLL_NANOS, () -> areStopped(tasks) ? tasks : null);
         }
     }

@@ -3,15 +3,15 @@ package dev.huck.harness;
 import java.util.List;
 
 /**
- * How much the tests with processes do. The build has time for each scenario and each log store once; {@code -Dhuck.it.full=true}
- * repeats and combines them, with more data.
+ * Chooses the size of the process tests. The normal build runs each scenario and each log store once;
+ * {@code -Dhuck.it.full=true} repeats and combines them, with more data.
  */
 public final class Size {
     public static final boolean IS_FULL = Boolean.getBoolean("huck.it.full");
 
     private Size() {}
 
-    /** The number in the property of that name, if it is set. */
+    /** Returns the named system property if it is set, and otherwise the normal or the full size. */
     public static int of(String property, int inBuild, int full) {
         return Integer.getInteger(property, IS_FULL ? full : inBuild);
     }

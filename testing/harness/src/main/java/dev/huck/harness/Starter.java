@@ -2,7 +2,7 @@ package dev.huck.harness;
 
 import java.io.IOException;
 
-/** Starts processes: directly, or through {@link ChildProcesses}, which ends them when the program exits. */
+/** Starts processes, either directly or through {@link ChildProcesses}, which kills them when the JVM exits. */
 @FunctionalInterface
 public interface Starter {
     Starter DIRECT = ProcessBuilder::start;

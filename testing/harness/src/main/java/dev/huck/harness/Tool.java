@@ -42,7 +42,10 @@ public final class Tool implements AutoCloseable {
         assertTrue(printed().contains(text), printed());
     }
 
-    /** Waits for its end, checks how that was, and returns what it has printed. */
+    /**
+     * Waits for the program to exit, asserts its exit code and that its output contains the text, and returns the
+     * output.
+     */
     public String ends(int exitCode, String text) throws Exception {
         try (Tool self = this) {
             assertTrue(process.waitFor(Await.TIMEOUT.toSeconds(), TimeUnit.SECONDS), self.printed());
@@ -52,12 +55,12 @@ public final class Tool implements AutoCloseable {
         return printed();
     }
 
-    /** As other users of the machine see it. */
+    /** Returns the program's command line as other users of the machine see it in {@code /proc}. */
     public String commandLine() throws IOException {
         return Files.readString(Path.of("/proc/" + process.pid() + "/cmdline"));
     }
 
-    /** Kills it. */
+    /** Kills the program. */
     @Override
     public void close() {
         process.destroyForcibly().onExit().join();

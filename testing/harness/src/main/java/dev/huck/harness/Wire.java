@@ -19,7 +19,7 @@ import java.util.concurrent.locks.LockSupport;
 import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/** A connection that says exactly what it is told, and hides no error: the test's own client. */
+/** A minimal RESP client for tests, which sends commands or raw bytes unchanged and hides no error. */
 public final class Wire implements AutoCloseable {
     private final Socket socket;
     private final InputStream in;
@@ -33,15 +33,15 @@ public final class Wire implements AutoCloseable {
     }
 
     /**
-     * Connects.
+     * Connects to a node.
      *
-     * @param timeoutMillis how long a reply may take; a connection, a quarter of it
+     * @param timeoutMillis the read timeout; the connect timeout is a quarter of it
      */
     public Wire(String host, int port, int timeoutMillis) throws IOException {
         this(SocketFactory.getDefault(), host, port, timeoutMillis);
     }
 
-    /** The same with other sockets, such as those of TLS. */
+    /** Connects with a socket from the given factory, for example for TLS. */
     public Wire(SocketFactory sockets, String host, int port, int timeoutMillis) throws IOException {
         socket = sockets.createSocket();
         socket.setTcpNoDelay(true);
@@ -57,42 +57,44 @@ public final class Wire implements AutoCloseable {
         return receive();
     }
 
-    /** The same with the reply's type, which tells a status from a string and keeps bytes as they are. */
+    /**
+     * Sends a command and returns the typed reply, which distinguishes simple from bulk strings and preserves bytes.
+     */
     public Result result(Object... words) throws IOException {
         send(words);
         return receiveResult();
     }
 
-    /** Sends a command and does not wait. */
+    /** Sends a command without waiting for the reply. */
     public void send(Object... words) throws IOException {
         write(words);
         out.flush();
     }
 
-    /** Sends bytes as they are, command or not; one a character. */
+    /** Sends raw bytes, one for each character, whether or not they form a valid command. */
     public Wire say(String text) throws IOException {
         out.write(text.getBytes(StandardCharsets.ISO_8859_1));
         out.flush();
         return this;
     }
 
-    /** Tells the node that nothing more comes. */
+    /** Half-closes the connection, so that the node reads the end of the stream. */
     public Wire end() {
         try {
             socket.shutdownOutput();
         } catch (IOException e) {
-            // The node has closed first; why is still to be read.
+            // The node closed the connection first; its error reply can still be read.
         }
         return this;
     }
 
-    /** All that comes until the node closes; a reset counts as a close. */
+    /** Reads everything until the node closes or resets the connection. */
     public String rest() throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         try {
             in.transferTo(all);
         } catch (SocketException e) {
-            // Closed while something that we sent was unread.
+            // The connection was reset, because the node closed it with unread input.
         }
         return all.toString(StandardCharsets.ISO_8859_1);
     }
@@ -111,8 +113,8 @@ public final class Wire implements AutoCloseable {
     }
 
     /**
-     * The same for commands that may be done twice: sends all of them again while a change of leader keeps one from its result. On
-     * a busy machine, there can be an election at any time.
+     * Pipelines idempotent commands, and resends all of them while any fails because of a leader change. On a busy
+     * machine, an election can happen at any time.
      */
     public List<Object> insist(List<Object[]> commands) throws IOException {
         long deadline = System.nanoTime() + Await.TIMEOUT.toNanos();
@@ -125,7 +127,7 @@ public final class Wire implements AutoCloseable {
         return replies;
     }
 
-    /** Whether an error is one of those that a change of leader causes. */
+    /** Whether a leader change can cause this error. */
     public static boolean isTransient(String error) {
         return error.startsWith("CLUSTERDOWN ") || error.startsWith("UNKNOWN ") || error.startsWith("BUSY ");
     }
@@ -141,7 +143,7 @@ public final class Wire implements AutoCloseable {
         }
     }
 
-    /** The next reply or message, as {@link #call} returns it. */
+    /** Reads the next reply or push message, converted as by {@link #call}. */
     public @Nullable Object receive() throws IOException {
         return plain(receiveResult());
     }
@@ -161,7 +163,7 @@ public final class Wire implements AutoCloseable {
         return result instanceof Result.Nil ? null : result.asString();
     }
 
-    /** The next reply or message with its type. A map or a push of RESP3 becomes an array. */
+    /** Reads the next reply or push message as a typed result. RESP3 maps and pushes become arrays. */
     public Result receiveResult() throws IOException {
         String line = line();
         String rest = line.substring(1);

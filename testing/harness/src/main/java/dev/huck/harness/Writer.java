@@ -12,14 +12,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client that writes one key after the other to whoever leads, and remembers what was acknowledged. A key whose outcome
- * it does not know it neither counts nor writes again.
+ * A background client that writes numbered keys to the current leader and records which writes were acknowledged. A
+ * write with an unknown outcome is neither counted nor repeated.
  */
 public final class Writer implements AutoCloseable {
     private final Supplier<List<NodeProcess>> nodes;
     private final String prefix;
     private final Queue<Long> acknowledged = new ConcurrentLinkedQueue<>();
-    /** When the latest acknowledged command was sent, and when its reply came; nanoseconds. */
+    /** The time at which the latest acknowledged write was sent, in nanoseconds. */
     private final AtomicLong lastSent = new AtomicLong(Long.MIN_VALUE);
 
     private final Thread thread = new Thread(this::run, "writer");
@@ -36,7 +36,7 @@ public final class Writer implements AutoCloseable {
         thread.start();
     }
 
-    /** Numbers of the keys that were acknowledged so far; a key's value is its number. */
+    /** Returns the numbers of the keys whose writes have been acknowledged; the value of each key is its number. */
     public List<Long> acknowledged() {
         return List.copyOf(acknowledged);
     }
@@ -45,13 +45,16 @@ public final class Writer implements AutoCloseable {
         return prefix + number;
     }
 
-    /** Waits for the acknowledgement of a write that was sent after this moment, and returns when that came. */
+    /** Waits until a write sent after the given time is acknowledged, and returns the time of the acknowledgement. */
     public long awaitAcknowledgedSince(long nanos) {
         await(() -> lastSent.get() - nanos > 0 && lastSent.get() != Long.MIN_VALUE);
         return lastReceived;
     }
 
-    /** Waits until so many more writes are acknowledged, however slow the machine: enough for a loss to show. */
+    /**
+     * Waits until the given number of further writes are acknowledged, so that a loss would show even on a slow
+     * machine.
+     */
     public void awaitMore(int writes) {
         int enough = acknowledged.size() + writes;
         await(() -> acknowledged.size() >= enough);
@@ -86,15 +89,15 @@ public final class Writer implements AutoCloseable {
                 }
             } catch (IOException e) {
                 lastError = e.toString();
-                number++; // it may have been written
+                number++; // the key may have been written
                 leave();
-                pause(); // Nodes that are starting need the processors.
+                pause(); // Leaves the CPU to nodes that are starting.
             }
         }
         leave();
     }
 
-    /** Follows an error, and returns how many keys to leave out. */
+    /** Handles an error reply by following the redirect or trying the next node, and returns how many keys to skip. */
     private int react(String error) throws IOException {
         lastError = error;
         int address = error.indexOf("TRY 127.0.0.1:");
@@ -114,7 +117,7 @@ public final class Writer implements AutoCloseable {
                 wire.close();
             }
         } catch (IOException e) {
-            // It is gone either way.
+            // The connection is dropped either way.
         }
         wire = null;
     }
@@ -127,7 +130,7 @@ public final class Writer implements AutoCloseable {
         }
     }
 
-    /** Ends it; what it has acknowledged stays to be looked at. */
+    /** Stops writing; the list of acknowledged writes stays available. */
     public void stop() {
         closed = true;
         try {

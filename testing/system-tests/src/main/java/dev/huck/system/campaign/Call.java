@@ -3,17 +3,17 @@ package dev.huck.system.campaign;
 import java.util.Locale;
 
 /**
- * A command of a client, and what is known of it.
+ * One command that a client sent, with its timing and outcome; an entry of the history.
  *
- * @param client who called
- * @param node whom it asked last
- * @param kind what it is
- * @param key of what
- * @param value what it writes; empty where nothing is written
- * @param called when, by this process's monotonic clock; nanoseconds
- * @param returned when the outcome was known; {@link Long#MAX_VALUE} if it never was
- * @param outcome what became of it
- * @param output the reply's text; empty for nil, and where there was none
+ * @param client the number of the client
+ * @param node the address of the last node to which the command was sent
+ * @param kind the command
+ * @param key the key that the command accesses
+ * @param value the value written; empty for GET and INCR
+ * @param called when the command was sent, in nanoseconds of this process's monotonic clock
+ * @param returned when the reply arrived; {@link Long#MAX_VALUE} if the outcome is unknown
+ * @param outcome whether the command is known to have been executed
+ * @param output the text of the reply; empty for nil, for OK, and if there was no reply
  */
 public record Call(
         int client,
@@ -26,7 +26,7 @@ public record Call(
         Outcome outcome,
         String output) {
 
-    /** What a call does to its key. */
+    /** The Redis command of an operation. */
     public enum Kind {
         GET,
         SET,
@@ -38,11 +38,11 @@ public record Call(
         }
     }
 
-    /** What the client knows. */
+    /** Whether the client knows that its command was executed. */
     public enum Outcome {
-        /** It was executed, and this is its reply. */
+        /** The command was executed, and the client received the reply. */
         DONE,
-        /** It may have been executed, or may yet be. */
+        /** The command may have been executed, or may still be executed later. */
         UNKNOWN
     }
 
@@ -69,7 +69,7 @@ public record Call(
                 output);
     }
 
-    /** Reads a line of a kept history. */
+    /** Parses one line of a saved history. */
     public static Call parse(String line) {
         String[] fields = line.split("\t", -1);
         if (fields.length != 9) {

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** A cluster of real processes that clients write to and read from while one fault after the other happens to it. */
+/** Injects one fault after another into a cluster of real processes while clients write and read. */
 final class Campaign implements CycleRunner<CycleResult> {
-    /** Longer than the longest election timeout. */
+    /** The minimum duration of a pause or partition; longer than the maximum election timeout. */
     private static final int HOLD_MILLIS = 1_500;
 
     private final long seed;
@@ -53,7 +53,7 @@ final class Campaign implements CycleRunner<CycleResult> {
         cluster.growOneByOne(size);
     }
 
-    /** What happens in a cycle: every fault once before any happens again. */
+    /** Returns the fault of a cycle. Every kind of fault occurs once before any kind is repeated. */
     FaultKind fault(int cycle) {
         int round = (cycle - 1) / faults.size();
         List<FaultKind> order = new ArrayList<>(faults);

@@ -10,11 +10,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** For a program that starts others: told to end, it first ends those, and then the process. */
+/** Delays the JVM's exit after a signal until the campaign has stopped its child processes. */
 public final class CleanEnd implements AutoCloseable {
     private final CountDownLatch over = new CountDownLatch(1);
 
-    /** From now on a signal interrupts the current thread and waits until this is closed. */
+    /** Registers a shutdown hook that interrupts the current thread and waits up to 30 seconds for {@link #close}. */
     public CleanEnd() {
         Thread main = Thread.currentThread();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -27,14 +27,14 @@ public final class CleanEnd implements AutoCloseable {
         }));
     }
 
-    /** Empties the folder of an earlier run, and ends the nodes that it may have left running. */
+    /** Deletes the folder of an earlier run, after killing any nodes that the run left behind. */
     public static void clear(Path folder) throws IOException {
         if (!Files.exists(folder)) {
             return;
         }
         try (Stream<Path> nodes = Files.list(folder)) {
             for (Path node : nodes.toList()) {
-                NodeProcess.endLeftOver(node); // A folder without a node has none.
+                NodeProcess.endLeftOver(node); // Does nothing if the folder has no pid file.
             }
         }
         try (Stream<Path> all = Files.walk(folder)) {

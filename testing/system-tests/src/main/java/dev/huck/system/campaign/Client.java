@@ -10,8 +10,8 @@ import java.util.Random;
 import java.util.function.Supplier;
 
 /**
- * A client that writes and reads without end, in a thread of its own. Writes follow the leader. Reads do too with every
- * other client; the rest read at one node each, however badly it fares, as that is where something old would be read.
+ * A client thread that writes and reads until it is stopped. Writes go to the leader, as do the reads of even-numbered
+ * clients. Each odd-numbered client reads from one fixed node, even a faulty one, because stale reads would show there.
  */
 final class Client {
     private static final int TIMEOUT_MILLIS = 1_000;
@@ -30,19 +30,19 @@ final class Client {
     private volatile Throwable failure;
     private int turn;
 
-    /** A connection, and whose it is. */
+    /** A connection and the address of its node. */
     private static final class Line {
         Wire wire;
         String address = "";
 
-        /** Closes it; the next call goes to another address, or wherever if that is empty. */
+        /** Closes the connection. The next command goes to {@code next}, or to any node if {@code next} is empty. */
         void leave(String next) {
             address = next;
             if (wire != null) {
                 try {
                     wire.close();
                 } catch (IOException e) {
-                    // It is gone either way.
+                    // The connection is dropped either way.
                 }
                 wire = null;
             }
@@ -77,7 +77,10 @@ final class Client {
         }
     }
 
-    /** Asks until the outcome is known or can't be. What was refused for certain is called anew. */
+    /**
+     * Sends a command until it is answered or its outcome is unknown. A command that was definitely refused is sent
+     * again.
+     */
     private void call(Keys.Ask ask, Line line) {
         while (!stopped) {
             if (!connect(line)) {
@@ -111,7 +114,7 @@ final class Client {
         }
         if (line.address.isEmpty()) {
             List<NodeProcess> all = nodes.get();
-            // A line that is for reads alone stays with its node.
+            // A read-only connection always goes to the same node.
             int which = line == leading ? turn++ : number;
             line.address = all.get(Math.floorMod(which, all.size())).address();
         }
@@ -128,13 +131,16 @@ final class Client {
     }
 
     private void note(Keys.Ask ask, String node, long called, long returned, Outcome outcome, String output) {
-        // A read without an answer says nothing.
+        // A read without a reply tells the checker nothing, so it is not recorded.
         if (outcome == Outcome.DONE || ask.kind() != Kind.GET) {
             history.add(new Call(number, node, ask.kind(), ask.key(), ask.value(), called, returned, outcome, output));
         }
     }
 
-    /** Whether an error says that nothing was done, and nothing will be; then the line goes where it says. */
+    /**
+     * Whether an error guarantees that the command was not and will not be executed. Also disconnects, and follows a
+     * redirect.
+     */
     private static boolean isRefused(String error, Line line) {
         if (error.startsWith("TRY ")) {
             line.leave(error.substring(4));
@@ -148,7 +154,7 @@ final class Client {
         if (error.startsWith("UNKNOWN ")) {
             return false;
         }
-        throw new IllegalStateException("an answer that nobody expects: " + error);
+        throw new IllegalStateException("unexpected error reply: " + error);
     }
 
     private static void rest(int millis) {
@@ -159,17 +165,17 @@ final class Client {
         }
     }
 
-    /** Tells it to end, and does not wait; what is under way is finished. */
+    /** Tells the client to stop after its current command, without waiting. */
     void stop() {
         stopped = true;
     }
 
-    /** What ended it before it was told to; null if nothing did. */
+    /** Returns the exception that ended the client early, or null. */
     Throwable failure() {
         return failure;
     }
 
-    /** Waits until it has ended. */
+    /** Waits until the client's thread has ended. */
     void join() throws InterruptedException {
         thread.join();
     }

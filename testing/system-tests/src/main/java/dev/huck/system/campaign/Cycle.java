@@ -8,7 +8,7 @@ import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
-/** Clients at work, a fault among them, and the wait until the cluster is whole again while they go on. */
+/** One cycle of a campaign: starts clients, injects a fault, and waits under load until the cluster has recovered. */
 public final class Cycle {
     private static final int CLIENTS = 6;
     private static final int MOST_WAIT_MILLIS = 300;
@@ -25,12 +25,12 @@ public final class Cycle {
     private long longestGap;
 
     /**
-     * A cycle that has not begun.
+     * Prepares a cycle.
      *
-     * @param number new to the cluster
-     * @param cause the fault
-     * @param cluster all of it is there
-     * @param seed of what clients and fault leave to chance
+     * @param number the cycle's number, which prefixes its keys and must not have been used on this cluster
+     * @param cause injects the fault
+     * @param cluster a cluster whose nodes are all running
+     * @param seed the seed for the random choices of the clients and the fault
      */
     public Cycle(int number, Inflicted.Cause cause, ClusterProcesses cluster, long seed) {
         this.number = number;
@@ -50,7 +50,7 @@ public final class Cycle {
             disturb();
             whole = true;
         } catch (AssertionError | ExecutionException e) {
-            violations.add("the cluster is not whole any more: " + e);
+            violations.add("the cluster did not recover: " + e);
         } finally {
             clients.forEach(Client::stop);
             for (Client client : clients) {
@@ -65,17 +65,17 @@ public final class Cycle {
         for (NodeProcess node : cluster.nodes()) {
             if (!node.isAlive()) {
                 whole = false;
-                violations.add(node.address() + " ended by itself:\n" + node.complained());
+                violations.add(node.address() + " exited unexpectedly:\n" + node.complained());
             }
         }
     }
 
     private void disturb() throws Exception {
         awaitWrite(System.nanoTime());
-        TimeUnit.MILLISECONDS.sleep(random.nextInt(MOST_WAIT_MILLIS)); // the fault's timing is the campaign's chance
+        TimeUnit.MILLISECONDS.sleep(random.nextInt(MOST_WAIT_MILLIS)); // randomizes the time of the fault
         Inflicted fault = cause.inflict(random);
         TimeUnit.MILLISECONDS.sleep(fault.holdMillis());
-        // While a majority is there it has to take writes before anything is healed.
+        // If a majority of the nodes is still available, the cluster must accept writes before the fault is healed.
         if (fault.served()) {
             unavailable = awaitWrite(fault.complete()) - fault.begun();
             fault.healing().heal();
@@ -108,7 +108,7 @@ public final class Cycle {
         return whole;
     }
 
-    /** From the begin of the fault until a write that was sent behind it was acknowledged. */
+    /** Returns the time from the start of the fault until a write sent after the fault was acknowledged. */
     public long unavailableMillis() {
         return TimeUnit.NANOSECONDS.toMillis(unavailable);
     }

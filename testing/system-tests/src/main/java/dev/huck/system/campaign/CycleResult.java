@@ -5,19 +5,19 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What came of a cycle; a line of the ledger.
+ * The counts and timings of one fault cycle; one line of the ledger file.
  *
- * @param cycle its number, from 1
- * @param seed of its random choices
- * @param fault what was done
- * @param operations calls whose outcome is noted
- * @param acknowledged writes among them that were acknowledged
- * @param unknown writes among them that may have happened or not
- * @param lost acknowledged writes that were gone in the end
- * @param stale reads that missed an acknowledged write
- * @param violations all that was wrong, the above included
- * @param unavailableMillis from the begin of the fault until a write that was sent behind it was acknowledged
- * @param longestGapMillis the longest time from then on to the cycle's end in which no write was acknowledged
+ * @param cycle the number of the cycle, from 1
+ * @param seed the seed of the cycle's random choices
+ * @param fault the injected fault
+ * @param operations the number of operations in the history
+ * @param acknowledged the number of acknowledged writes
+ * @param unknown the number of writes with an unknown outcome
+ * @param lost the number of acknowledged writes that were missing at the end of the cycle
+ * @param stale the number of reads that missed an acknowledged write
+ * @param violations the number of reported violations, including those for lost writes and stale reads
+ * @param unavailableMillis the time from the start of the fault until a write sent after the fault was acknowledged
+ * @param longestGapMillis the longest time without an acknowledged write since the start of the fault
  * @param seconds how long the cycle took
  */
 record CycleResult(

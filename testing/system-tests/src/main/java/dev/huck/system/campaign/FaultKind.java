@@ -7,21 +7,21 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** What a campaign does to a cluster. */
+/** The kinds of faults that {@code huck-campaign} injects into a cluster. */
 enum FaultKind {
     KILL_LEADER("kill -9 of the leader"),
-    KILL_FOLLOWER("kill -9 of another node"),
-    KILL_MINORITY("kill -9 of as many nodes as the cluster can do without, at once, the leader among them"),
+    KILL_FOLLOWER("kill -9 of a follower"),
+    KILL_MINORITY("kill -9 of the largest minority of the nodes at once, including the leader"),
     KILL_ALL("kill -9 of all nodes, one right after the other"),
     PAUSE_LEADER("SIGSTOP of the leader for longer than an election takes, then SIGCONT"),
-    PAUSE_FOLLOWERS("the same to as many others as the cluster can do without"),
-    ISOLATE_LEADER("nobody but clients reaches the leader"),
-    KILL_ISOLATED_LEADER("the same, and then kill -9 of it; it comes back with what it alone had"),
-    HALVES("a minority, with the leader every other time, and the rest do not reach each other"),
+    PAUSE_FOLLOWERS("SIGSTOP and SIGCONT of as many followers as form the largest minority"),
+    ISOLATE_LEADER("the leader is partitioned from the other nodes, but not from clients"),
+    KILL_ISOLATED_LEADER("the leader is partitioned, killed, and restarted with its unreplicated entries"),
+    HALVES("a minority, with or without the leader, is partitioned from the majority"),
     BRIDGE("two halves that do not reach each other, and one node that reaches both"),
     ADD("a node joins, then another one leaves"),
     REPLACE("a node is replaced by a new one, in one step"),
-    DEMOTE("a voter becomes a learner, and votes again"),
+    DEMOTE("a voter is demoted to learner and promoted again"),
     KILL_DURING_REPLACE("kill -9 of the leader while a node is being replaced");
 
     private final String about;
@@ -42,12 +42,12 @@ enum FaultKind {
         return this == ISOLATE_LEADER || this == KILL_ISOLATED_LEADER || this == HALVES || this == BRIDGE;
     }
 
-    /** Whether the time until the next write says how long the loss of a leader by a kill is felt. */
+    /** Whether this fault kills the leader so that the time until the next acknowledged write is the failover time. */
     boolean isLeadersDeath() {
         return this == KILL_LEADER || this == KILL_MINORITY;
     }
 
-    /** Those of a list with commas, or all. */
+    /** Parses a comma-separated list of fault names, or {@code all}. */
     static Set<FaultKind> parse(String list) {
         if (list.equals("all")) {
             return EnumSet.allOf(FaultKind.class);

@@ -10,13 +10,15 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Does to a cluster what a campaign wants, and undoes it. Before a fault the cluster is whole. */
+/**
+ * Injects kills, pauses, partitions and membership changes into a healthy cluster, and returns how to heal each fault.
+ */
 final class Faults {
     private final ClusterProcesses cluster;
     private final Network network;
     private final Membership membership;
     private final Random random;
-    /** How long what must outlast an election lasts at least. */
+    /** The minimum duration of a fault that must outlast an election. */
     private final int electionMillis;
 
     Faults(ClusterProcesses cluster, Network network, Random random, int electionMillis) {
@@ -121,7 +123,8 @@ final class Faults {
 
     private Inflicted killIsolated(NodeProcess leader, List<NodeProcess> others) throws Exception {
         Inflicted isolated = halves(List.of(leader), others);
-        TimeUnit.MILLISECONDS.sleep(random.nextInt(electionMillis)); // it may or may not know by then that it is alone
+        TimeUnit.MILLISECONDS.sleep(
+                random.nextInt(electionMillis)); // the leader may or may not notice its isolation in this time
         Inflicted killed = kill(List.of(leader));
         return new Inflicted(isolated.begun(), killed.complete(), 0, true, () -> {
             isolated.healing().heal();
@@ -159,7 +162,7 @@ final class Faults {
                 throw new IllegalStateException(e);
             }
         });
-        // The moment is the campaign's chance: before, within or behind the change.
+        // The random delay puts the kill before, during or after the membership change.
         TimeUnit.MILLISECONDS.sleep(random.nextInt(200));
         Inflicted killed = kill(List.of(leader));
         return new Inflicted(killed.begun(), killed.complete(), 0, true, () -> {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
-/** What clients did and saw; any thread adds to it. */
+/** The operations of all clients in one cycle. Thread-safe. */
 public final class History {
     private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
 
@@ -19,7 +19,10 @@ public final class History {
         return List.copyOf(calls);
     }
 
-    /** The return of the first write that was called at or behind a moment and acknowledged; or of none yet, max. */
+    /**
+     * Returns the earliest acknowledgement time of a write sent at or after {@code nanos}; {@link Long#MAX_VALUE} if
+     * there is none yet.
+     */
     public long firstWriteSince(long nanos) {
         return calls.stream()
                 .filter(call -> call.isAcknowledgedWrite() && call.called() - nanos >= 0)
@@ -28,7 +31,7 @@ public final class History {
                 .orElse(Long.MAX_VALUE);
     }
 
-    /** The longest time from a moment on within which no write was acknowledged; nanoseconds. */
+    /** Returns the longest interval after {@code nanos} without an acknowledged write, in nanoseconds. */
     public long longestGapSince(long nanos) {
         long longest = 0;
         long before = nanos;

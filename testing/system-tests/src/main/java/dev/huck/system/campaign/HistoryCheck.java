@@ -13,11 +13,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Judges what clients saw, key by key. Whether a key's history is linearizable is searched; what is lost and which reads are
- * stale is counted besides, by rules that need no search and say more to a reader.
+ * Checks the history of each key for linearizability. Lost writes and stale reads are also counted by simple rules,
+ * which need no search and are easier to diagnose.
  *
- * <p>The history begins with no key, and ends with a read of every key behind everything else. A key is only set, only
- * counted up or only appended to, and what is set or appended is unique.
+ * <p>The history must start with no keys and end with a final read of every key. Each key is written by only one of
+ * SET, INCR and APPEND, and every value that is set or appended is unique.
  */
 public final class HistoryCheck {
     private static final long MOST_STEPS = 20_000_000;
@@ -32,11 +32,11 @@ public final class HistoryCheck {
     }
 
     /**
-     * What was found.
+     * The lost writes, stale reads and other violations found in a history.
      *
-     * @param lost writes that were acknowledged and are not there in the end
-     * @param stale reads that miss what was acknowledged before they were called
-     * @param violations in words; one at least if anything is wrong
+     * @param lost the number of acknowledged writes that the final reads miss
+     * @param stale the number of reads that miss a write acknowledged before the read was sent
+     * @param violations descriptions of the violations; empty only if the history is correct
      */
     public record Findings(long lost, int stale, List<String> violations) {}
 
@@ -54,7 +54,7 @@ public final class HistoryCheck {
         List<Call> writes = calls.stream().filter(Call::isAcknowledgedWrite).toList();
         Call last = reads.isEmpty() ? null : reads.get(reads.size() - 1);
         if (last == null || writes.stream().anyMatch(write -> write.returned() > last.called())) {
-            violations.add(key + ": is not read in the end");
+            violations.add(key + ": has no final read");
             return;
         }
         boolean counted = calls.stream().anyMatch(call -> call.kind() == Kind.INCR);
@@ -65,7 +65,7 @@ public final class HistoryCheck {
             violations.add(key + ": " + lostHere + " acknowledged writes are lost; the last read is " + last);
             lost += lostHere;
         }
-        // Which increment a counter has lost nobody knows, so it can't tell stale reads from that.
+        // It is unknown which increment a counter lost, so stale reads of that counter cannot be told from the loss.
         if (!counted || lostHere == 0) {
             checkReads(key, reads.subList(0, reads.size() - 1), last, writes, calls);
         }
@@ -80,7 +80,7 @@ public final class HistoryCheck {
         int staleHere = 0;
         for (Call read : reads) {
             Call missed = missed(read, writes, calls);
-            // What is never seen again is lost, and no stale read.
+            // A write that the final read misses too counts as lost, not as a stale read.
             if (missed != null && !misses(last, missed, calls) && staleHere++ == 0) {
                 violations.add(key + ": stale read " + read + " misses " + missed);
             }
@@ -89,9 +89,9 @@ public final class HistoryCheck {
     }
 
     /**
-     * Leaves out calls without an answer whose effect nobody has seen. They may never have happened, and the search would try
-     * them in every place: with ten of them it has a thousand times as much to do. Of a counter the last read says how many
-     * have happened; those that were called first can stand in for any others.
+     * Drops writes with an unknown outcome whose effect no read has seen. Such writes may never have happened, and the
+     * search would try each in every position: ten of them make it a thousand times slower. For a counter, the final
+     * read shows how many increments happened, and the earliest ones can stand in for any others.
      */
     private static List<Call> telling(List<Call> calls, Call last) {
         List<Call> telling = new ArrayList<>();
@@ -124,7 +124,9 @@ public final class HistoryCheck {
                 call.called(), call.returned(), call, call.outcome() == Outcome.DONE ? call.output() : null);
     }
 
-    /** A write that was acknowledged before a read was called, and that the read can't have seen; null if there is none. */
+    /**
+     * Returns a write that was acknowledged before the read was sent and that the read missed; null if there is none.
+     */
     private static Call missed(Call read, List<Call> writes, List<Call> calls) {
         List<Call> before = writes.stream()
                 .filter(write -> write.returned() < read.called())
@@ -138,7 +140,7 @@ public final class HistoryCheck {
                 .orElse(null);
     }
 
-    /** Whether a read that is called behind a write's return shows a value in which that write can't be. */
+    /** Whether a read that was sent after a write's acknowledgement returned a value that cannot include the write. */
     private static boolean misses(Call read, Call write, List<Call> calls) {
         return switch (write.kind()) {
             case APPEND -> !read.output().contains(write.value());
@@ -146,7 +148,7 @@ public final class HistoryCheck {
                 if (read.output().equals(write.value())) {
                     yield false;
                 }
-                // Another write is seen: fine, unless it was over before this one began.
+                // The read saw another write, which is correct unless that write finished before this write began.
                 yield calls.stream()
                         .noneMatch(other -> other.kind() == Kind.SET
                                 && other.value().equals(read.output())

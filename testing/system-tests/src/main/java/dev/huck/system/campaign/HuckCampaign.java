@@ -16,7 +16,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Breaks a cluster of real processes again and again, and says whether it kept its promises. */
+/**
+ * The {@code huck-campaign} program: injects faults into a cluster of real processes and checks the clients' history.
+ */
 @Command(
         name = "huck-campaign",
         mixinStandardHelpOptions = true,
@@ -24,36 +26,36 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         usageHelpAutoWidth = true,
         description = {
-            "Runs a cluster of real processes with clients that write and read, and does one fault after the other to it.",
-            "Exit code 0: it kept its promises; 1: it did not; 2: wrong usage."
+            "Injects one fault after another into a cluster of real processes while clients write and read.",
+            "Exit code 0: all guarantees held; 1: a guarantee was violated; 2: wrong usage."
         })
 final class HuckCampaign implements Callable<Integer> {
-    /** The defaults of the clone. */
+    /** The clone's default range of election timeouts, which the summary prints. */
     static final String ELECTION_TIMEOUT = "600ms..1200ms";
 
-    @Option(names = "--nodes", paramLabel = "N", description = "nodes of the cluster (default: 5)")
+    @Option(names = "--nodes", paramLabel = "N", description = "number of nodes (default: 5)")
     private int nodes = 5;
 
     @Option(
             names = "--faults",
             paramLabel = "LIST",
-            description = "kinds of faults, with commas between them; all (the default), or some of those below")
+            description = "comma-separated kinds of faults from the list below, or all (the default)")
     private String faults = "all";
 
-    @Option(names = "--failover", description = "as --faults kill-leader")
+    @Option(names = "--failover", description = "same as --faults kill-leader")
     private boolean failover;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "for the nodes' data, and for histories in which something is wrong"
+            description = "folder for the nodes' data and for histories with violations"
                     + " (default: testing/system-tests/target/campaign/run)")
     private Path folder = Home.root().resolve("testing/system-tests/target/campaign/run");
 
     @Option(
             names = "--engine",
             paramLabel = "NAME",
-            description = "what replicates: raft (the default), or one whose jars are in the folder HUCK_JARS")
+            description = "replication engine: raft (the default), or an engine whose jars are in HUCK_JARS")
     private String engine = "raft";
 
     @Option(
@@ -62,7 +64,7 @@ final class HuckCampaign implements Callable<Integer> {
             description = "log store of the engine raft: segment (the default), lmdb or chronicle")
     private String backend = "segment";
 
-    @Option(names = "--check", paramLabel = "FILE", description = "judge a kept history again, and do nothing else")
+    @Option(names = "--check", paramLabel = "FILE", description = "only check a saved history again")
     private Path check;
 
     @Mixin
@@ -123,7 +125,7 @@ final class HuckCampaign implements Callable<Integer> {
     }
 
     private int run(Set<FaultKind> kinds, Network network) throws Exception {
-        // Ledgers that name no log store are from LMDB.
+        // Ledger lines without a backend field are from runs on LMDB.
         String store = backend.equals("lmdb") ? "" : " backend=" + backend;
         String suffix = " of=" + FaultKind.labels(kinds) + " nodes=" + nodes + " campaign-seed=" + options.seed()
                 + (engine.equals("raft") ? store : " engine=" + engine)

@@ -3,13 +3,13 @@ package dev.huck.system.campaign;
 import java.util.Random;
 
 /**
- * A fault that has happened.
+ * A fault that has been injected, with its timing and the action that heals it.
  *
- * @param begun when it began; nanoseconds
- * @param complete since when it was there in full: whoever is dead answers nothing that is asked from here on
- * @param holdMillis how long it is to last
- * @param served whether a majority is left, which must take writes before anything is healed
- * @param healing what ends it
+ * @param begun when the injection started, in nanoseconds
+ * @param complete when the fault was fully in effect: killed nodes answer no command sent after this time
+ * @param holdMillis how long the fault should last
+ * @param served whether a majority of the nodes is left, which must accept writes before the fault is healed
+ * @param healing the action that ends the fault
  */
 public record Inflicted(long begun, long complete, int holdMillis, boolean served, Healing healing) {
 
@@ -19,7 +19,7 @@ public record Inflicted(long begun, long complete, int holdMillis, boolean serve
         void heal() throws Exception;
     }
 
-    /** Does something to a cluster that is whole. */
+    /** Injects a fault into a healthy cluster. */
     @FunctionalInterface
     public interface Cause {
         Inflicted inflict(Random random) throws Exception;

@@ -2,7 +2,10 @@ package dev.huck.system.campaign;
 
 import dev.huck.raft.testkit.linear.Model;
 
-/** What a key of the clone does when commands come one after the other. Its state is the value, empty for no key. */
+/**
+ * The sequential specification of one key, for the linearizability checker. The state is the key's value; empty if the
+ * key does not exist.
+ */
 final class KeyModel implements Model<String, Call, String> {
     @Override
     public String initial() {

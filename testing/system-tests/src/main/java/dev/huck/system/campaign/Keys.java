@@ -4,19 +4,22 @@ import dev.huck.system.campaign.Call.Kind;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** What clients ask in a cycle: a few keys that all of them share, and now and then a key of its own for one write. */
+/**
+ * Generates the random commands of a cycle: most access a few keys that all clients share, and some write a fresh key
+ * once.
+ */
 final class Keys {
     private static final int SHARED = 8;
 
     private final String prefix;
     private final AtomicLong writes = new AtomicLong();
 
-    /** Keys that begin so and are new to the cluster. */
+    /** Uses keys with the given prefix, which must not exist in the cluster yet. */
     Keys(String prefix) {
         this.prefix = prefix;
     }
 
-    /** A command before it is sent. */
+    /** A generated command that has not been sent yet. */
     record Ask(Kind kind, String key, String value) {
         Object[] words() {
             return value.isEmpty() ? new Object[] {kind, key} : new Object[] {kind, key, value};

@@ -11,9 +11,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Changes of the membership by the clone's own commands, asked again until they are done. */
+/**
+ * Changes the cluster's membership with the clone's RAFT commands, and retries each command until the change is
+ * committed.
+ */
 final class Membership {
-    /** Nobody listens there: a node that is to join through it waits to be called. */
+    /** No node listens at this address, so a node told to join through it waits until the leader contacts it. */
     private static final String NOBODY = "127.0.0.1:1";
 
     private static final int TIMEOUT_MILLIS = 20_000;
@@ -24,7 +27,7 @@ final class Membership {
         this.cluster = cluster;
     }
 
-    /** Starts a node that waits to be made a member. */
+    /** Starts a node that waits to be added to the cluster. */
     NodeProcess newcomer() throws Exception {
         List<String> options = new ArrayList<>(cluster.options());
         options.addAll(List.of("-j", NOBODY, "--join-timeout", "60s"));
@@ -45,7 +48,7 @@ final class Membership {
         change(present, Set.of(old.address()), "RAFT", "REPLACE", old.address(), by.address());
     }
 
-    /** Ends a node that is no member any more. */
+    /** Kills a node that has been removed from the cluster. */
     void retire(NodeProcess node) {
         cluster.nodes().remove(node);
         node.close();
@@ -59,7 +62,10 @@ final class Membership {
         change(Map.of(node.address(), "voter"), Set.of(), "RAFT", "PROMOTE", node.address());
     }
 
-    /** Asks until the configuration, settled, has some members as wanted and lacks others. */
+    /**
+     * Repeats a command until the committed configuration has the {@code present} members in their roles and none of
+     * the {@code absent} members.
+     */
     private void change(Map<String, String> present, Set<String> absent, Object... words) throws Exception {
         List<String> answers = new ArrayList<>();
         try {

@@ -15,32 +15,32 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A network namespace for each node, all of them behind one bridge at which this process sits too. Names hold this
- * process's id, so that whoever comes later can tell what a dead one has left behind.
+ * Puts each node in its own Linux network namespace, on one bridge to which this process is also attached. The names
+ * contain this process's pid, so that a later run can recognise the leftovers of a dead run.
  *
- * <p>A cut is an address that does not exist, given to the sender as its neighbour's: packets leave and reach nobody, one
- * way only if wanted, and no connection is told. That needs nothing but iproute2.
+ * <p>A link is cut by giving the sender a nonexistent MAC address for its neighbour: packets are silently lost, in one
+ * direction if desired, and no connection is reset. This needs only iproute2.
  */
 final class Namespaces implements Network {
     private static final String NOBODY = "02:00:00:00:00:00";
     private static final int PORT = 7481;
     private static final Pattern NAMESPACE = Pattern.compile("huck-(\\d+)-\\d+\\b.*");
     private static final Pattern BRIDGE = Pattern.compile("\\d+: hukb(\\d+)[:@].*");
-    /** For tests of networks, by RFC 2544: nobody routes it. */
+    /** RFC 2544 reserves this address range for network tests, so it is not routed. */
     private static final String RANGE = "198.18.";
 
     private final long pid = ProcessHandle.current().pid();
     private final String bridge = "hukb" + pid;
     private final String net;
-    private final Map<String, String> namespaces = new TreeMap<>(); // by host
-    private final Map<String, Set<String>> cuts = new TreeMap<>(); // from which host to which
+    private final Map<String, String> namespaces = new TreeMap<>(); // by host address
+    private final Map<String, Set<String>> cuts = new TreeMap<>(); // sender to unreachable hosts
     private int made;
 
     private Namespaces(String net) {
         this.net = net;
     }
 
-    /** Says why there can be none here; null if there can. */
+    /** Returns why network namespaces cannot be created on this machine; null if they can. */
     static String missing() {
         if (!"root".equals(System.getProperty("user.name"))) {
             return "only root may make network namespaces";
@@ -80,7 +80,7 @@ final class Namespaces implements Network {
         int number = ++made;
         String namespace = "huck-" + pid + "-" + number;
         String outside = "huk" + pid + "." + number;
-        // Addresses come again only after so many nodes that the first ones are long gone.
+        // An address is reused only after 250 nodes, when its first node is long gone.
         String host = net + (2 + number % 250);
         ip("netns", "add", namespace);
         namespaces.put(host, namespace);
@@ -114,7 +114,7 @@ final class Namespaces implements Network {
         cuts.clear();
     }
 
-    /** Changes all neighbours that are cut off, in all namespaces at about the same time. */
+    /** Changes the neighbour entries of all cut links, in all namespaces at about the same time. */
     private void toEveryCut(String change, String to) throws IOException {
         List<Process> running = new ArrayList<>();
         for (Map.Entry<String, Set<String>> cut : cuts.entrySet()) {
@@ -133,7 +133,7 @@ final class Namespaces implements Network {
         }
     }
 
-    /** Deletes everything; its nodes have ended. */
+    /** Deletes the namespaces and the bridge. The nodes must have exited. */
     @Override
     public void close() throws IOException {
         for (String namespace : namespaces.values()) {
@@ -145,7 +145,7 @@ final class Namespaces implements Network {
         }
     }
 
-    /** Ends and deletes what campaigns have left behind that were killed. */
+    /** Kills the processes and deletes the namespaces and bridges that killed campaigns left behind. */
     private static void sweep() throws IOException {
         for (String line : ip("netns", "list").lines().toList()) {
             Matcher matcher = NAMESPACE.matcher(line);
@@ -175,7 +175,7 @@ final class Namespaces implements Network {
         return finish(new ProcessBuilder(command).redirectErrorStream(true).start(), String.join(" ", command));
     }
 
-    /** Waits for a program and returns what it prints. */
+    /** Waits for a program to exit and returns its output. */
     private static String finish(Process process, String what) throws IOException {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         try {

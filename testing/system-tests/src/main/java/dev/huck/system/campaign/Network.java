@@ -8,21 +8,21 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 
-/** What lies between the nodes. */
+/** The network between the nodes of a campaign: allocates their addresses, and partitions them if it can. */
 interface Network extends Places, AutoCloseable {
-    /** Whether it can be cut; where it can't, {@link #cut} is not to be called. */
+    /** Whether this network supports partitions; if not, {@link #cut} must not be called. */
     boolean canBeCut();
 
-    /** From now on nothing that one of these sends to one of those arrives, nor the other way, and nobody is told. */
+    /** Silently drops all packets between the two sets of nodes, in both directions. */
     void cut(Set<NodeProcess> these, Set<NodeProcess> those) throws Exception;
 
-    /** Everybody reaches everybody. */
+    /** Removes all partitions. */
     void heal() throws Exception;
 
     @Override
     void close() throws IOException;
 
-    /** All nodes on this machine's loopback interface. */
+    /** Returns a network with all nodes on the loopback interface, which cannot be partitioned. */
     static Network loopback() {
         return new Network() {
             @Override

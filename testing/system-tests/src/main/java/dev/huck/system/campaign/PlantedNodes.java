@@ -6,17 +6,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Nodes in processes of their own with a known bug in their engine: does anybody see it? */
+/** Plants a known bug in the engine of node processes, to test whether a campaign detects the bug. */
 public final class PlantedNodes {
     private PlantedNodes() {}
 
     /**
-     * Compiles the bug.
+     * Compiles the engine's classes with the bug planted.
      *
-     * @param home the project's folder, for the sources
-     * @param folder for the classes
-     * @param bug its name
-     * @return the flag for the nodes' JVMs that brings it in
+     * @param home the repository root, which holds the sources
+     * @param folder receives the compiled classes
+     * @param bug the name of the planted bug
+     * @return the JVM flag that patches the classes into a node
      */
     public static String flag(Path home, Path folder, String bug) throws IOException {
         Path classes = folder.toAbsolutePath();

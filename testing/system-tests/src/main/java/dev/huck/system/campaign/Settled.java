@@ -11,14 +11,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What every key was in the end of the cycle that wrote it, and whether it still is. */
+/**
+ * Records the value of every key at the end of the cycle that wrote it, and checks that later cycles do not change the
+ * value.
+ */
 public final class Settled {
     private static final int BATCH = 200;
     private static final int TIMEOUT_MILLIS = 20_000;
 
     private final Map<String, String> values = new TreeMap<>();
 
-    /** Reads every key of a history, for its end, and notes what later cycles must leave as it is. */
+    /** Appends a final read of every key to the history, and records the values, which later cycles must not change. */
     public void read(ClusterProcesses cluster, History history) throws Exception {
         List<String> keys =
                 history.calls().stream().map(Call::key).distinct().sorted().toList();
@@ -28,7 +31,7 @@ public final class Settled {
         }
     }
 
-    /** The keys of all cycles that are not any more what they were in their cycle's end. */
+    /** Returns the keys whose values have changed since the end of the cycle that wrote them. */
     public List<String> changed(ClusterProcesses cluster) throws Exception {
         return readAll(cluster.awaitLeader(), List.copyOf(values.keySet())).stream()
                 .filter(read -> !read.output().equals(values.get(read.key())))
@@ -47,7 +50,7 @@ public final class Settled {
                 long returned = System.nanoTime();
                 for (int i = 0; i < batch.size(); i++) {
                     if (replies.get(i) instanceof Wire.Failure failure) {
-                        throw new IOException("a whole cluster does not answer: " + failure.message());
+                        throw new IOException("the recovered cluster refused a read: " + failure.message());
                     }
                     String output = replies.get(i) == null ? "" : (String) replies.get(i);
                     reads.add(new Call(

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.function.ToLongFunction;
 
-/** What many cycles came to, in a line. */
+/** Formats the totals and failover times of all cycles as one line. */
 final class Summary {
     private Summary() {}
 
@@ -36,7 +36,7 @@ final class Summary {
         return cycles.stream().mapToLong(figure).sum();
     }
 
-    /** The smallest that is not exceeded by that part of all. */
+    /** Returns the nearest-rank quantile: the smallest value that the given fraction of all values does not exceed. */
     private static String quantile(long[] sorted, double part) {
         int rank = (int) Math.ceil(part * sorted.length);
         return rank == 0 ? "none" : sorted[rank - 1] + "ms";

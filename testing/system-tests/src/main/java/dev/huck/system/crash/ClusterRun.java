@@ -15,9 +15,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A cluster under load that crashes again and again. */
+/** Repeatedly crashes the nodes or disks of a cluster under load, and checks the history after each crash. */
 final class ClusterRun implements CycleRunner<Figures> {
-    /** There is a sync every second; it may take as long on a machine that does much else. */
+    /**
+     * The longest loss allowed at medium durability: the log is synced every second, and on a busy machine a sync may
+     * take another second.
+     */
     private static final long MEDIUM_WINDOW_MILLIS = 2_000;
 
     private final List<CrashKind> kinds;
@@ -31,14 +34,14 @@ final class ClusterRun implements CycleRunner<Figures> {
     private Inflicted last;
 
     /**
-     * A run without nodes.
+     * Prepares a run without starting any node.
      *
-     * @param kinds what happens, one after the other and then again
-     * @param durability what may be gone of what was acknowledged when all lose power
-     * @param size how many nodes there are to be
-     * @param loadMillis how long clients write before it happens
-     * @param folder for histories in which something is wrong
-     * @param cluster without nodes yet
+     * @param kinds the faults to inject, in rotation
+     * @param durability decides whether acknowledged writes may be lost when all nodes lose power
+     * @param size the number of nodes
+     * @param loadMillis how long clients write before each fault
+     * @param folder the folder for histories with violations
+     * @param cluster a cluster that has no nodes yet
      */
     ClusterRun(
             List<CrashKind> kinds, Durability durability, int size, int loadMillis, Path folder, CrashCluster cluster) {
@@ -86,7 +89,7 @@ final class ClusterRun implements CycleRunner<Figures> {
                 lost = missing.lost();
                 window = missing.millis();
                 if (durability == Durability.MEDIUM && window > MEDIUM_WINDOW_MILLIS) {
-                    violations.add("lost at medium: what was acknowledged " + window + " ms before the power went");
+                    violations.add("lost at medium: a write acknowledged " + window + " ms before the power cut");
                 }
             } else {
                 HistoryCheck.Findings findings = HistoryCheck.check(history.calls());

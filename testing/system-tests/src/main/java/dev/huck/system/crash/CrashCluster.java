@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Nodes in processes of their own, each with its data on a disk of its own whose power can be cut. */
+/**
+ * A cluster of node processes, each with its data on its own loop device, on which a power failure can be simulated.
+ */
 final class CrashCluster implements AutoCloseable {
     private static final long DISK_BYTES = 256L << 20;
 
@@ -22,11 +24,11 @@ final class CrashCluster implements AutoCloseable {
     private int boots;
 
     /**
-     * No nodes yet.
+     * Prepares a cluster without starting any node.
      *
-     * @param folder for disks, and for what the nodes print
-     * @param jvm flags of the nodes' JVMs
-     * @param options of each node, beside its address and directory
+     * @param folder the folder for the disk images and the nodes' output
+     * @param jvm the JVM flags of the nodes
+     * @param options the command-line options of every node, other than its address and data directory
      */
     CrashCluster(Path folder, String jvm, List<String> options) {
         this.folder = folder;
@@ -53,7 +55,10 @@ final class CrashCluster implements AutoCloseable {
         nodes.awaitVoters(size);
     }
 
-    /** Starts a node as if the operating system had been started anew, which it can't tell. */
+    /**
+     * Returns a command prefix that gives a node a new boot id, so that the node believes that the machine has
+     * rebooted.
+     */
     List<String> nextBoot() {
         return List.of("env", "HUCK_BOOT_ID=" + ProcessHandle.current().pid() + "-" + ++boots);
     }
@@ -66,7 +71,7 @@ final class CrashCluster implements AutoCloseable {
         return disks.get(node);
     }
 
-    /** Takes the power from these nodes, as good as at once. */
+    /** Simulates a power failure of the given nodes at almost the same time. */
     void cut(List<NodeProcess> victims) throws Exception {
         for (NodeProcess node : victims) {
             node.note("power cut");
@@ -78,13 +83,13 @@ final class CrashCluster implements AutoCloseable {
     }
 
     static void kill(List<NodeProcess> victims) throws Exception {
-        victims.forEach(NodeProcess::killSoon); // some may have ended by themselves, without a disk
+        victims.forEach(NodeProcess::killSoon); // some nodes may have exited already, after losing their disk
         for (NodeProcess node : victims) {
             node.awaitExit();
         }
     }
 
-    /** Gives dead nodes their power back and starts them. */
+    /** Remounts the disks of dead nodes and restarts the nodes. */
     void restore(List<NodeProcess> dead) throws Exception {
         for (NodeProcess node : dead) {
             disk(node).restore();
@@ -102,11 +107,11 @@ final class CrashCluster implements AutoCloseable {
         }
     }
 
-    /** Ends the nodes and takes their disks away. */
+    /** Kills the nodes and deletes their disks. */
     @Override
     public void close() throws IOException {
         for (NodeDisk disk : disks.values()) {
-            disk.thaw(); // who waits for a disk can't be killed
+            disk.thaw(); // a process that is blocked on a frozen disk cannot be killed
         }
         nodes.close();
         for (NodeDisk disk : disks.values()) {

@@ -9,9 +9,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 
-/** Lets nodes of a cluster crash, or their disks, and gives them back. Before a fault the cluster is whole. */
+/** Injects power failures, kills and disk faults into a healthy cluster, and returns how to heal each fault. */
 final class CrashFaults {
-    /** Longer than the longest election timeout. */
+    /** How long a disk is frozen; longer than the maximum election timeout. */
     private static final int STALL_MILLIS = 4_000;
 
     private static final String FILLER = "x".repeat(64 * 1024);
@@ -22,17 +22,17 @@ final class CrashFaults {
     private final List<String> violations = new ArrayList<>();
 
     /**
-     * For one fault.
+     * Prepares the injection of one fault.
      *
-     * @param cluster whole
-     * @param turn how often this kind of fault has happened with this one: every third time a later sync fails
+     * @param cluster a healthy cluster
+     * @param turn how often this kind of fault has occurred, including this time; every third time, a later sync fails
      */
     CrashFaults(CrashCluster cluster, int turn) {
         this.cluster = cluster;
         this.turn = turn;
     }
 
-    /** What was wrong in how nodes ended. */
+    /** Returns a violation for each node that exited with the wrong code or without a clear reason. */
     List<String> violations() {
         return violations;
     }
@@ -76,8 +76,8 @@ final class CrashFaults {
     }
 
     /**
-     * Lets a sync fail; in turns one from a start of the node on, that of an append, and any while it serves. Then the power
-     * goes, so that nothing is left of what was not synced.
+     * Makes a sync fail: in rotation, a sync counted from the node's start, the sync of an append, and any sync of the
+     * running log. Then cuts the node's power, so that all unsynced data is lost.
      */
     private Inflicted failSync(NodeProcess victim, boolean forEver) throws Exception {
         SyncFailure failure = new SyncFailure((turn + 2) / 3, forEver);
@@ -94,12 +94,12 @@ final class CrashFaults {
         return ended(victim, before, begun, "Input/output error|sync failed");
     }
 
-    /** Waits for a node that must end by itself, and gives one of these reasons; then its power goes. */
+    /** Waits for a node that must exit by itself with one of the given reasons, and then cuts the power of its disk. */
     private Inflicted ended(NodeProcess victim, int before, long begun, String why) throws Exception {
         int code = victim.awaitExit();
         String said = victim.complained().substring(before);
         if (code == 0 || code > 128 || said.lines().noneMatch(line -> line.matches("clone: .*(" + why + ").*"))) {
-            violations.add(victim.address() + " ended with " + code + " and did not say clearly why:\n" + said);
+            violations.add(victim.address() + " ended with " + code + " and gave no clear reason:\n" + said);
         }
         cluster.disk(victim).cut();
         return new Inflicted(begun, System.nanoTime(), 0, isServedWithout(1), () -> cluster.restore(List.of(victim)));
@@ -116,7 +116,7 @@ final class CrashFaults {
         return ended(victim, before, begun, "disk full");
     }
 
-    /** Writes something large through whoever leads, if anybody does. */
+    /** Writes a large value through the leader, if there is a leader. */
     private void write(String key) throws Exception {
         for (NodeProcess node : cluster.nodes().alive()) {
             try (Wire wire = new Wire(node.host(), node.port(), 2_000)) {
@@ -124,12 +124,12 @@ final class CrashFaults {
                     return;
                 }
             } catch (IOException e) {
-                // It is the one that ends, or not the leader.
+                // This node is exiting or unreachable, so the next node is tried.
             }
         }
     }
 
-    /** Whoever writes to the disk has to wait; the node can't know for how long. */
+    /** Freezes the node's disk, so that writes block for a time that the node cannot predict. */
     private Inflicted stall(NodeProcess victim) throws Exception {
         long begun = System.nanoTime();
         cluster.disk(victim).freeze();

@@ -5,14 +5,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What came of a cycle, by name; a line of the ledger. Names that end in {@code -ms} are times, all others counts. */
+/**
+ * The named measurements of one cycle; one line of the ledger file. Names that end in {@code -ms} are times, all others
+ * are counts.
+ */
 final class Figures {
-    /** How many promises were broken. */
+    /** The name of the count of violated guarantees. */
     static final String VIOLATIONS = "violations";
 
     private final Map<String, Long> values = new LinkedHashMap<>();
 
-    /** Adds one; they keep their order. */
+    /** Adds a measurement; measurements are printed in the order in which they were added. */
     Figures with(String name, long value) {
         values.put(name, value);
         return this;
@@ -22,13 +25,13 @@ final class Figures {
         return values.getOrDefault(name, 0L);
     }
 
-    /** Reads {@code name=value} from a line. */
+    /** Parses a line of {@code name=value} pairs. */
     static Figures parse(String line) {
         Figures figures = new Figures();
         for (String word : line.split(" ")) {
             int equals = word.indexOf('=');
             if (equals < 0) {
-                throw new IllegalArgumentException("no figure: '" + word + "' in '" + line + "'");
+                throw new IllegalArgumentException("not a name=value pair: '" + word + "' in '" + line + "'");
             }
             figures.with(word.substring(0, equals), Long.parseLong(word.substring(equals + 1)));
         }
@@ -42,7 +45,7 @@ final class Figures {
         return String.join(" ", words);
     }
 
-    /** All cycles in a line: the sum of each count, the median and the worst of each time. */
+    /** Summarises all cycles in one line: the sum of each count, and the median and maximum of each time. */
     static String summary(List<Figures> cycles) {
         StringBuilder line = new StringBuilder("cycles=" + cycles.size());
         if (cycles.isEmpty()) {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Takes the power from nodes, and their disks, again and again, and says what that cost. */
+/** The {@code huck-crash} program: repeatedly injects power failures and disk faults, and reports the lost writes. */
 @Command(
         name = "huck-crash",
         mixinStandardHelpOptions = true,
@@ -29,12 +29,12 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         usageHelpAutoWidth = true,
         description = {
-            "Runs a cluster of real processes, each on a small disk of its own, and does the same to it again and"
-                    + " again while clients write and read.",
-            "Exit code 0: it kept its promises; 1: it did not; 2: wrong usage."
+            "Runs a cluster of real processes, each on a small disk of its own, and repeatedly injects crashes"
+                    + " or disk faults while clients write and read.",
+            "Exit code 0: all guarantees held; 1: a guarantee was violated; 2: wrong usage."
         })
 final class HuckCrash implements Callable<Integer> {
-    /** So small that segments end within a cycle. */
+    /** The segment size; small enough that the log rolls over within one cycle. */
     private static final long SEGMENT_BYTES = 2L << 20;
 
     private static final List<String> SEGMENT_PROPERTIES =
@@ -43,7 +43,7 @@ final class HuckCrash implements Callable<Integer> {
     @Option(
             names = "--campaign",
             paramLabel = "NAME",
-            description = "what happens: one of those below, or some that take turns, with commas between them"
+            description = "a campaign from the list below, or a comma-separated list to run in rotation"
                     + " (default: power-all)")
     private String campaign = "power-all";
 
@@ -56,29 +56,28 @@ final class HuckCrash implements Callable<Integer> {
     @Option(names = "--durability", paramLabel = "LEVEL", description = "high, medium, low (default: high)")
     private Durability durability = Durability.HIGH;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "nodes of the cluster (default: as the campaign wants)")
+    @Option(names = "--nodes", paramLabel = "N", description = "number of nodes (default: depends on the campaign)")
     private int nodes;
 
     @Option(
             names = "--load",
             paramLabel = "MS",
             description =
-                    "how long clients write before it happens; milliseconds (default: 500; 2500 where something may be"
-                            + " lost, to see how much)")
+                    "how long clients write before each fault, in milliseconds (default: 500; 2500 if writes may be"
+                            + " lost, to measure the loss)")
     private int load = -1;
 
     @Option(
             names = "--patience",
             paramLabel = "S",
-            description =
-                    "how long a start, an election or a repair may take; seconds (default: 60): more on a machine that"
-                            + " has much else to do")
+            description = "timeout for a start, an election or a repair, in seconds (default: 60); raise it on a"
+                    + " busy machine")
     private int patience = 60;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "for the disks, and for histories in which something is wrong"
+            description = "folder for the disk images and for histories with violations"
                     + " (default: testing/system-tests/target/campaign/crash)")
     private Path folder = Home.root().resolve("testing/system-tests/target/campaign/crash");
 
@@ -94,7 +93,7 @@ final class HuckCrash implements Callable<Integer> {
         CHRONICLE
     }
 
-    /** As nodes take it. */
+    /** Returns the enum constant as the nodes' options spell it. */
     private static String name(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
@@ -130,7 +129,7 @@ final class HuckCrash implements Callable<Integer> {
         return run(kinds);
     }
 
-    /** Says what a machine lacks for this; null if nothing. */
+    /** Returns why this machine cannot run the given campaigns; null if it can. */
     private static String missing(List<CrashKind> kinds) {
         if (!kinds.get(0).hasNodes()) {
             return null;
@@ -171,7 +170,10 @@ final class HuckCrash implements Callable<Integer> {
                 done -> Figures.summary(done) + suffix);
     }
 
-    /** Removes what earlier runs have left, here and, if this one needs disks of its own, elsewhere. */
+    /**
+     * Deletes the leftovers of earlier runs in this folder and, if this run needs disks, their orphaned mounts
+     * anywhere.
+     */
     private void clear(boolean needsDisks) throws IOException {
         Files.createDirectories(folder);
         if (needsDisks && missing(List.of(CrashKind.POWER_ALL)) == null) {
@@ -197,14 +199,14 @@ final class HuckCrash implements Callable<Integer> {
                         "high",
                         "--follower-reads",
                         "--check-invariants",
-                        // Long enough for a machine that does much else: elections cost more than waiting for them.
+                        // Timeouts that suit a busy machine: spurious elections cost more time than long timeouts.
                         "--heartbeat",
                         "200ms",
                         "--election-timeout-min",
                         "1s",
                         "--election-timeout-max",
                         "2s",
-                        // Several snapshots a cycle, and a log that begins behind them.
+                        // Causes several snapshots and log compactions in each cycle.
                         "--snapshot-every",
                         "64kb",
                         "--log-tail",

@@ -7,12 +7,12 @@ import jnr.ffi.LastError;
 import jnr.ffi.LibraryLoader;
 import jnr.ffi.Runtime;
 
-/** What Linux does to a mounted file system when asked, and Java has no words for. */
+/** The Linux ioctls that shut down, freeze and thaw a mounted file system, for which Java has no API. */
 final class Kernel {
-    /** Drops everything that is not on disk, the journal too. */
+    /** The shutdown flag that discards all unwritten data, including the journal. */
     private static final int NO_LOG_FLUSH = 2;
 
-    // Numbers of linux/fs.h, as most architectures build them: direction, size of the argument, letter, number.
+    // Request numbers from linux/fs.h, in the encoding of most architectures: direction, argument size, type, number.
     private static final long SHUTDOWN = 0x8004587DL;
     private static final long FREEZE = 0xC0045877L;
     private static final long THAW = 0xC0045878L;
@@ -21,7 +21,7 @@ final class Kernel {
 
     private Kernel() {}
 
-    /** Functions of the C library; public, as the code that calls them is made at run time. */
+    /** Functions of the C library. The interface is public because jnr-ffi generates its implementation at run time. */
     public interface C {
         int open(String path, int flags);
 
@@ -30,12 +30,12 @@ final class Kernel {
         int ioctl(int file, long request, int[] argument);
     }
 
-    /** Ends a mounted file system at once: nothing that was not synced outlives it, and every later call fails. */
+    /** Shuts a mounted file system down at once: unsynced data is lost, and every later call fails. */
     static void shutDown(Path mount) throws IOException {
         ioctl(mount, SHUTDOWN, NO_LOG_FLUSH);
     }
 
-    /** Writes out what there is, and from then on lets whoever writes wait. */
+    /** Flushes the file system, and then blocks all writes until it is thawed. */
     static void freeze(Path mount) throws IOException {
         ioctl(mount, FREEZE, 0);
     }

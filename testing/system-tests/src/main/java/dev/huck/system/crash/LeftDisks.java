@@ -10,7 +10,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Disks that a run which was killed has left behind. Names hold the id of the process that made them. */
+/**
+ * Finds and unmounts the disks that a killed run left behind. A disk's name contains the pid of the process that
+ * created it.
+ */
 final class LeftDisks {
     private static final Pattern NAME = Pattern.compile("huck-crash-(\\d+)-\\d+(\\.img)?");
     private static final Path PROCESSES = Path.of("/proc");
@@ -18,22 +21,22 @@ final class LeftDisks {
 
     private LeftDisks() {}
 
-    /** A name for a disk of this process. */
+    /** Returns the name for a disk of this process. */
     static String name(int number) {
         return "huck-crash-" + ProcessHandle.current().pid() + "-" + number;
     }
 
-    /** Ends who still uses disks whose maker is dead, and unmounts them; their files stay. */
+    /** Kills the processes that still use a disk whose creator is dead, and unmounts the disk. The image files stay. */
     static void sweep() throws IOException {
         List<String> lines = new ArrayList<>(Files.readAllLines(MOUNTS));
-        Collections.reverse(lines); // what is within another mount came later
+        Collections.reverse(lines); // nested mounts are listed later and must be unmounted first
         for (String line : lines) {
             Path mount = Path.of(line.split(" ")[1].replace("\\040", " "));
             if (isLeft(mount)) {
                 try {
                     Kernel.thaw(mount);
                 } catch (IOException e) {
-                    // It was not frozen.
+                    // The file system was not frozen.
                 }
                 endUsers(mount);
                 try {
@@ -41,7 +44,7 @@ final class LeftDisks {
                 } catch (IOException e) {
                     if (Files.readAllLines(MOUNTS).contains(line)) {
                         throw e;
-                    } // Another run has swept at the same time.
+                    } // A concurrent run has unmounted the disk.
                 }
             }
         }
@@ -56,13 +59,13 @@ final class LeftDisks {
         }
     }
 
-    /** Whether it is a disk of a dead process, its image, or the folder that it is in. */
+    /** Whether the path is a mount point, disk image or mount folder that a dead process created. */
     static boolean isLeft(Path path) {
         Matcher name = NAME.matcher(String.valueOf(path.getFileName()));
         return name.matches() && ProcessHandle.of(Long.parseLong(name.group(1))).isEmpty();
     }
 
-    /** Kills every process that has a file open there. */
+    /** Kills every process that has a file open below the mount point. */
     private static void endUsers(Path mount) {
         List<ProcessHandle> users = ProcessHandle.allProcesses()
                 .filter(process -> uses(process, mount))
@@ -79,7 +82,7 @@ final class LeftDisks {
                 }
             }
         } catch (IOException e) {
-            // It has just ended, or is somebody else's.
+            // The process has just exited, or belongs to another user.
         }
         return false;
     }

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What was lost when all nodes lost power at a durability that allows it. Only the end of what was acknowledged may be
- * missing: no write may be there that was sent when a lost one had been acknowledged. Counters, and keys that are set again
- * and again, don't tell what became of a single write, and are left out.
+ * Measures the writes lost when all nodes lose power at a durability level that permits loss. Only a suffix of the
+ * acknowledged writes may be missing: no write may survive that was sent after a lost write was acknowledged. Counters
+ * and overwritten keys are ignored, because they do not show the fate of a single write.
  */
 final class LossWindow {
     private final List<Call> lost = new ArrayList<>();
@@ -24,12 +24,12 @@ final class LossWindow {
     }
 
     /**
-     * Looks at a history that ends with a read of every key.
+     * Analyses a history that ends with a read of every key.
      *
-     * @param history of clients
-     * @param cut when the first node lost power; nanoseconds
-     * @param complete when all had
-     * @return what is missing
+     * @param history the operations of all clients
+     * @param cut when the first node lost power, in nanoseconds
+     * @param complete when all nodes had lost power, in nanoseconds
+     * @return the lost writes and the violations
      */
     static LossWindow of(List<Call> history, long cut, long complete) {
         LossWindow window = new LossWindow(cut);
@@ -68,7 +68,7 @@ final class LossWindow {
         return lost.size();
     }
 
-    /** How long before the cut the first of them was acknowledged. */
+    /** Returns how long before the power cut the earliest lost write was acknowledged. */
     long millis() {
         return lost.stream()
                 .mapToLong(call -> TimeUnit.NANOSECONDS.toMillis(Math.max(0, cut - call.returned())))

@@ -6,9 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A folder in which disks are mounted, so that one that is unmounted is gone everywhere. A process that began a mount namespace
- * of its own meanwhile, as {@code ip netns exec} does, would hold on to it otherwise, and the next mount would find the file
- * system whose power was cut.
+ * A folder with shared mount propagation, so that unmounting a disk takes effect in all mount namespaces. Otherwise a
+ * namespace created meanwhile, as by {@code ip netns exec}, would keep the disk mounted, and the next mount would find
+ * the file system that was shut down.
  */
 final class Mounts implements Closeable {
     private final Path folder;
@@ -28,7 +28,7 @@ final class Mounts implements Closeable {
         return folder;
     }
 
-    /** Deletes it; nothing may be mounted there. */
+    /** Deletes the folder, in which no disk may still be mounted. */
     @Override
     public void close() throws IOException {
         Shell.run("umount", folder.toString());

@@ -8,10 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A small ext4 file system of a node's own, in a file, whose power can be cut. For one thread. */
+/** A node's small ext4 file system in an image file, on which a power failure can be simulated. Not thread-safe. */
 final class NodeDisk implements AutoCloseable {
     private static final String BALLAST = "ballast";
-    /** Written block by block: the file system needs some of the free space itself. */
+    /** The last free bytes are filled block by block, because the file system needs some of them for metadata. */
     private static final long BALLAST_ENDS_WITH = 2 << 20;
 
     private final Path image;
@@ -24,12 +24,12 @@ final class NodeDisk implements AutoCloseable {
     }
 
     /**
-     * Makes one and mounts it.
+     * Creates a disk image and mounts it.
      *
-     * @param folder for the file and the place where it is mounted
-     * @param number tells it from others of this process
-     * @param bytes how large it is; takes only what is written of it
-     * @throws IOException when that fails
+     * @param folder the folder for the image file and the mount point
+     * @param number distinguishes the disk from the other disks of this process
+     * @param bytes the size of the disk; the image file is sparse
+     * @throws IOException if the image cannot be created or mounted
      */
     static NodeDisk make(Path folder, int number, long bytes) throws IOException {
         String name = LeftDisks.name(number);
@@ -38,7 +38,7 @@ final class NodeDisk implements AutoCloseable {
         try (RandomAccessFile file = new RandomAccessFile(disk.image.toFile(), "rw")) {
             file.setLength(bytes);
         }
-        // Nothing is kept for root, who runs this: a full disk is full.
+        // Reserves no blocks for root, as which the nodes run, so that a full disk is really full.
         Shell.run("mkfs.ext4", "-q", "-F", "-m", "0", disk.image.toString());
         disk.mount();
         return disk;
@@ -48,24 +48,24 @@ final class NodeDisk implements AutoCloseable {
         Shell.run("mount", "-o", "loop", image.toString(), mount.toString());
     }
 
-    /** Where a node may keep its data. */
+    /** Returns the node's data directory on this disk. */
     Path data() {
         return mount.resolve("data");
     }
 
-    /** Takes the power away: what was not synced is gone, and whoever still runs can't write any more. */
+    /** Simulates a power failure: unsynced data is lost, and running processes can no longer write to the disk. */
     void cut() throws IOException {
         Kernel.shutDown(mount);
     }
 
-    /** Gives the power back, and space; nobody may use it. The file system repairs itself by its journal. */
+    /** Remounts the disk, which replays the journal, and deletes the ballast file. No process may be using the disk. */
     void restore() throws IOException {
         Shell.run("umount", mount.toString());
         mount();
         Files.deleteIfExists(mount.resolve(BALLAST));
     }
 
-    /** Leaves no space, but in files that are there. */
+    /** Fills all free space with a ballast file; only blocks already allocated to files stay writable. */
     void fill() throws IOException {
         Path ballast = mount.resolve(BALLAST);
         long most = Files.getFileStore(mount).getUsableSpace() - BALLAST_ENDS_WITH;
@@ -82,13 +82,13 @@ final class NodeDisk implements AutoCloseable {
         }
     }
 
-    /** Lets whoever writes wait. */
+    /** Freezes the file system, so that all writes block. */
     void freeze() throws IOException {
         Kernel.freeze(mount);
         frozen = true;
     }
 
-    /** Ends that, if it is so. */
+    /** Unfreezes the file system if it is frozen. */
     void thaw() throws IOException {
         if (frozen) {
             Kernel.thaw(mount);
@@ -96,7 +96,7 @@ final class NodeDisk implements AutoCloseable {
         }
     }
 
-    /** Unmounts and deletes it; nobody may use it. */
+    /** Unmounts and deletes the disk. No process may be using the disk. */
     @Override
     public void close() throws IOException {
         Shell.run("umount", mount.toString());

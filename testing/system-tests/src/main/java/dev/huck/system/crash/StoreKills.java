@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/** A process that does nothing but change a log store, killed again and again. */
+/** Repeatedly kills a process that only modifies a log store, and checks the log after each kill. */
 final class StoreKills implements CycleRunner<Figures> {
     private static final int MOST_CHANGES = 60;
 
@@ -23,12 +23,12 @@ final class StoreKills implements CycleRunner<Figures> {
     private boolean whole = true;
 
     /**
-     * A run that has not begun.
+     * Prepares a run.
      *
-     * @param backend the store's name
-     * @param durability the level
-     * @param folder for the log
-     * @param flags of the process's JVM
+     * @param backend the name of the log store
+     * @param durability the durability level of the log store
+     * @param folder the folder for the log
+     * @param flags the JVM flags of the writing process
      */
     StoreKills(String backend, Durability durability, Path folder, List<String> flags) {
         this.backend = backend;
@@ -51,7 +51,7 @@ final class StoreKills implements CycleRunner<Figures> {
         try {
             killedIn = writer.run(this::open, this::closeStore, random.nextInt(MOST_CHANGES), () -> {});
         } catch (IOException | AssertionError e) {
-            // The log stays as it is: that is the finding.
+            // The log is left untouched, as evidence of the violation.
             whole = false;
             violations = 1;
             System.out.println("  " + e);
@@ -91,7 +91,7 @@ final class StoreKills implements CycleRunner<Figures> {
 
     @Override
     public List<String> changed() {
-        return List.of(); // The next cycle has begun with a look at everything.
+        return List.of(); // Every cycle already starts by checking the whole log.
     }
 
     @Override

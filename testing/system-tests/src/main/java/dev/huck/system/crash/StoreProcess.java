@@ -13,13 +13,13 @@ import java.util.List;
 import java.util.ServiceLoader;
 import java.util.stream.Collectors;
 
-/** Processes that use a log store and nothing else. */
+/** Starts JVMs that use only a log store, without a node. */
 final class StoreProcess {
     private static final int CHANGES_TO_LEARN_FROM = 100;
 
     private StoreProcess() {}
 
-    /** The log store of that name. */
+    /** Returns the provider of the named log store. */
     static LogStoreProvider provider(String name) {
         return ServiceLoader.load(LogStoreProvider.class).stream()
                 .map(ServiceLoader.Provider::get)
@@ -29,13 +29,13 @@ final class StoreProcess {
     }
 
     /**
-     * Flags with which such a process starts quickly; lets one write the classes' archive first.
+     * Returns JVM flags for a fast start. If the class archive is missing, first runs a process that creates it.
      *
-     * @param folder for the archive
-     * @param backend the store's name
+     * @param folder the folder for the class archive
+     * @param backend the name of the log store
      */
     static List<String> quick(Path folder, String backend) throws Exception {
-        // What this program was started with: the stores need it.
+        // The log stores need the module flags with which this JVM was started.
         List<String> quick = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(flag -> flag.startsWith("--"))
                 .collect(Collectors.toCollection(ArrayList::new));
@@ -56,7 +56,7 @@ final class StoreProcess {
                     "1");
             try (BufferedReader out = process.inputReader(StandardCharsets.US_ASCII)) {
                 for (int i = 0; i < CHANGES_TO_LEARN_FROM && out.readLine() != null; i++) {
-                    // It ends when nobody listens any more.
+                    // The writer exits when its standard output is closed.
                 }
             }
             process.waitFor();
@@ -65,7 +65,7 @@ final class StoreProcess {
         return quick;
     }
 
-    /** Starts a program of this class path. */
+    /** Starts a main class in a new JVM with this JVM's class path. */
     static Process start(List<String> flags, Class<?> program, String... arguments) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

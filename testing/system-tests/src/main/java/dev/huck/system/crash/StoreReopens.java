@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A log of a million entries, opened by a process of its own that is then killed; how long does that take? */
+/** Measures how long a process takes to open a log of a million entries after the previous process was killed. */
 final class StoreReopens implements CycleRunner<Figures> {
     private static final int ENTRIES = 1_000_000;
     private static final int BATCH = 1_000;
@@ -25,12 +25,12 @@ final class StoreReopens implements CycleRunner<Figures> {
     private long last;
 
     /**
-     * A run without a log.
+     * Prepares a run without creating the log.
      *
-     * @param backend the store's name
-     * @param durability the level
-     * @param folder for the log
-     * @param flags of the processes' JVMs
+     * @param backend the name of the log store
+     * @param durability the durability level of the log store
+     * @param folder the folder for the log
+     * @param flags the JVM flags of the child processes
      */
     StoreReopens(String backend, Durability durability, Path folder, List<String> flags) {
         this.backend = backend;
@@ -53,7 +53,10 @@ final class StoreReopens implements CycleRunner<Figures> {
         }
     }
 
-    /** The process: says how long the opening took and what the last entry is, adds one, and waits for its end. */
+    /**
+     * The child process: opens the log, appends an entry, prints the opening time and the previous last index, and
+     * waits to be killed.
+     */
     public static void main(String[] arguments) throws Exception {
         long begin = System.nanoTime();
         LogStore store =

@@ -12,12 +12,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Lets the n-th sync of a node fail with an input/output error, by strace. It counts for every thread on its own, and
- * fsync, fdatasync and msync each on its own; the first that gets so far fails.
+ * Uses strace to make a node's n-th sync fail with EIO. strace counts separately for each thread and for each of fsync,
+ * fdatasync and msync; the first call that reaches the count fails.
  */
 final class SyncFailure {
     private static final String CALLS = "fsync,fdatasync,msync";
-    /** The thread that writes a node's log; the system keeps no more of its name. */
+    /** The start of the name of a node's log writer thread; Linux truncates thread names. */
     private static final String WRITER = "huck-log";
 
     private static final Pattern FLAGS = Pattern.compile("flags:\\s+(\\d+)");
@@ -26,10 +26,10 @@ final class SyncFailure {
     private final String when;
 
     /**
-     * Which ones fail.
+     * Chooses which syncs fail.
      *
-     * @param number from 1
-     * @param forEver whether all behind it fail too; else the next ones say that all is well
+     * @param number the number of the first failing sync, from 1
+     * @param forEver whether all later syncs fail too; otherwise they succeed
      */
     SyncFailure(int number, boolean forEver) {
         when = number + (forEver ? "+" : "");
@@ -40,7 +40,7 @@ final class SyncFailure {
                 "-qq", "-o", "/dev/null", "-e", "trace=" + calls, "-e", "inject=" + calls + ":error=EIO:when=" + when);
     }
 
-    /** What starts a node so that syncs are counted from its start on; the node keeps its process's id. */
+    /** Returns a command prefix that counts syncs from the node's start. The node keeps its pid. */
     List<String> launcher(List<String> before) {
         List<String> command = new ArrayList<>(before);
         command.addAll(List.of("strace", "-D", "-f", "--seccomp-bpf"));
@@ -48,21 +48,21 @@ final class SyncFailure {
         return command;
     }
 
-    /** Counts from now on what the writer of a node's log does. */
+    /** Attaches strace to the log writer thread of a running node, and counts syncs from then on. */
     void attach(NodeProcess node) throws Exception {
         trace(node, options(CALLS));
     }
 
     /**
-     * Counts the syncs of appends. To a segment that is open with O_DSYNC there are no calls to sync: there the write is
-     * the sync, and fails.
+     * Makes the sync of an append fail. A segment opened with O_DSYNC gets no sync calls, so the write itself is made
+     * to fail.
      */
     void failAppend(NodeProcess node) throws Exception {
         Path segment = syncedSegment(node);
         if (segment == null) {
             attach(node);
         }
-        // strace takes files by their names, and the log may go on in another one before its time has come.
+        // strace selects files by name, and the log may roll over to a new segment before the chosen write.
         while (segment != null) {
             Path traced = segment;
             List<String> options = new ArrayList<>(options("write"));
@@ -77,7 +77,7 @@ final class SyncFailure {
         }
     }
 
-    /** It ends with the node. */
+    /** Attaches strace to the node's log writer thread; strace exits with the node. */
     private static Process trace(NodeProcess node, List<String> options) throws Exception {
         Path writer = ClusterProcesses.await("the log's writer", () -> writer(node.pid()));
         List<String> command = new ArrayList<>(List.of("strace", "-p", "" + writer.getFileName()));
@@ -88,7 +88,7 @@ final class SyncFailure {
                 .start();
     }
 
-    /** The segment that a node has open with O_DSYNC; null if there is none, or the node has ended. */
+    /** Returns the segment that a node has open with O_DSYNC; null if there is none or the node has exited. */
     private static Path syncedSegment(NodeProcess node) {
         Path process = Path.of("/proc/" + node.pid());
         String[] descriptors = process.resolve("fd").toFile().list();
@@ -103,7 +103,7 @@ final class SyncFailure {
                     return file;
                 }
             } catch (IOException closed) {
-                // It was not the one that is written.
+                // A descriptor that has just been closed is not that of the active segment.
             }
         }
         return null;

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** bin/huck-campaign, as a user calls it: five real processes keep their promises in ten cycles, and bugs are seen. */
+/**
+ * Runs {@code bin/huck-campaign} as a user would: five nodes keep their guarantees for ten cycles, and planted bugs are
+ * detected.
+ */
 @Tag("long")
 class CampaignIT {
     private static final String FAULTS =
@@ -54,20 +57,21 @@ class CampaignIT {
             program.kill();
         }
         List<ProcessHandle> left = nodes();
-        assertEquals(5, left.stream().filter(ProcessHandle::isAlive).count(), "the nodes that it left behind");
+        assertEquals(
+                5, left.stream().filter(ProcessHandle::isAlive).count(), "nodes left behind by the killed campaign");
 
         long next;
         try (BinProgram program = start(options)) {
             next = program.pid();
             String all = program.printed("election-timeout=");
             assertEquals(0, program.awaitExit(), all);
-            assertFalse(all.contains("cycle=2 "), "what is in the ledger is not done again: " + all);
+            assertFalse(all.contains("cycle=2 "), "a cycle in the ledger was repeated: " + all);
             assertTrue(all.contains("cycle=3 ") && all.contains("cycles=10 "), all);
             assertTrue(all.contains(" lost=0 stale=0 violations=0 unavailability "), all);
         }
         if (Programs.exists("ip")) {
-            assertFalse(namespaces().contains("huck-" + killed + "-"), "those of the one that was killed");
-            assertFalse(namespaces().contains("huck-" + next + "-"), "its own");
+            assertFalse(namespaces().contains("huck-" + killed + "-"), "namespaces of the killed campaign");
+            assertFalse(namespaces().contains("huck-" + next + "-"), "namespaces of the resumed campaign");
         }
         left.addAll(nodes());
         assertEquals(List.of(), left.stream().filter(ProcessHandle::isAlive).toList());
@@ -75,15 +79,15 @@ class CampaignIT {
 
     @Test
     void lossOfWritesThatNoQuorumHoldsIsSeen() throws Exception {
-        // In about one cycle of three nobody writes at the leader that is cut off, and nothing is lost. Then the
-        // campaign goes on.
+        // In about one cycle of three, no client writes to the isolated leader and nothing is lost; then more cycles
+        // are run.
         String[] options = {"--nodes", "3", "--faults", "kill-isolated-leader", "--planted", "commit-without-quorum"};
         String ledger = folder.resolve("ledger").toString();
         for (int cycles = 2; cycles <= 14; cycles += 2) {
             try (BinProgram program = start(options, "--cycles", "" + cycles, "--ledger", ledger)) {
                 String all = program.printed("election-timeout=");
                 if (all.startsWith("SKIPPED ")) {
-                    Programs.skip("it takes a partition to see it");
+                    Programs.skip("detecting this bug needs a network partition");
                 }
                 int exit = program.awaitExit();
                 assertTrue(all.contains("cycles="), all);
@@ -116,7 +120,7 @@ class CampaignIT {
         return new String(list.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
-    /** The processes of the nodes that were started last. */
+    /** Returns the processes of the most recently started nodes. */
     private List<ProcessHandle> nodes() throws IOException {
         List<ProcessHandle> nodes = new ArrayList<>();
         try (Stream<Path> folders = Files.list(folder.resolve("run").resolve("nodes"))) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A campaign is worth what its judge sees: mistakes are put into histories, by hand and into long ones. */
+/** Tests that the history checker finds anomalies, both in short hand-written histories and in long generated ones. */
 class HistoryCheckTest {
     private static final long NEVER = Long.MAX_VALUE;
 
@@ -95,7 +95,7 @@ class HistoryCheckTest {
 
     @Test
     void readThatGoesBackIsFound() {
-        // Both may be seen while the write is under way, but not the new value before the old one.
+        // Either value may be read while the write is in flight, but not the old value after the new value.
         assertFound(0, 0, done(Kind.SET, "a", 1, 10, ""), read(2, 3, "a"), read(4, 5, ""), read(11, 12, "a"));
     }
 
@@ -120,7 +120,7 @@ class HistoryCheckTest {
         assertEquals(history.calls(), History.read(folder.resolve("kept").resolve("h.tsv")));
     }
 
-    /** A mistake in a history of many clients. */
+    /** An anomaly that the test inserts into a generated history. */
     private enum Mistake {
         LOST_WRITE,
         STALE_READ,
@@ -180,7 +180,7 @@ class HistoryCheckTest {
                 findings::toString);
     }
 
-    /** A thousand writes that overlap with their neighbours and take effect in their middle, and a read of the last. */
+    /** Generates a thousand overlapping writes that take effect in order, and a final read of the last value. */
     private static List<Call> recorded(Kind kind, int seed) {
         Random random = new Random(seed);
         List<Call> history = new ArrayList<>();

@@ -26,23 +26,32 @@ import redis.clients.jedis.Pipeline;
 import redis.clients.jedis.Response;
 import redis.clients.jedis.exceptions.JedisDataException;
 
-/** What is promised when processes die: no acknowledged write is lost, and a new leader soon takes writes. */
+/** Tests that when node processes are killed, no acknowledged write is lost and a new leader soon accepts writes. */
 class FailoverIT {
     private static final int BATCH = 200;
-    /** A few: many more, on five nodes and with other faults, are the business of bin/huck-campaign. */
+    /** Only a few cycles: {@code bin/huck-campaign} runs many more, on five nodes and with other faults. */
     private static final int CYCLES = Size.of("huck.it.cycles", 2, 11);
 
-    /** Times are always printed, but say something only on an idle machine: there, {@code -Dhuck.it.timed=true} checks them. */
+    /**
+     * Failover times are always printed, but are meaningful only on an idle machine; there,
+     * {@code -Dhuck.it.timed=true} asserts them.
+     */
     private static final boolean IS_TIMED = Boolean.getBoolean("huck.it.timed");
 
     private static final int KEYS = Size.of("huck.it.keys", 1_000, 10_000);
-    /** The random timing's. Processes are not as repeatable as a simulation, but the same waits make the same likely. */
+    /**
+     * The seed of the random delays. Processes are not deterministic, but the same delays make the same failure more
+     * likely.
+     */
     private static final long SEED = Long.getLong("huck.it.seed", 1);
 
     private static final int MOST_WAIT_MILLIS = 500;
     private static final long MEDIAN_MILLIS = 1_500;
     private static final long WORST_MILLIS = 4_000;
-    /** Less than the election timeout, counted from the last heartbeat: that rules an election out. */
+    /**
+     * Less than the election timeout after the last heartbeat, so a faster leader change must have been a leadership
+     * transfer.
+     */
     private static final long HAND_OVER_MILLIS = 19_000;
 
     @TempDir
@@ -58,12 +67,12 @@ class FailoverIT {
             try (Writer writer = new Writer("live:", cluster::alive)) {
                 for (int cycle = 1; cycle <= CYCLES; cycle++) {
                     writer.awaitMore(20);
-                    Thread.sleep(random.nextInt(MOST_WAIT_MILLIS)); // the kill's timing is the test's chance
+                    Thread.sleep(random.nextInt(MOST_WAIT_MILLIS)); // randomizes the time of the kill
                     NodeProcess leader = cluster.awaitLeader();
                     leader.note("killed in cycle " + cycle);
                     long killed = System.nanoTime();
                     leader.kill();
-                    long dead = System.nanoTime(); // a dying leader may still answer; what was sent later it can't
+                    long dead = System.nanoTime(); // the dying leader cannot acknowledge a write sent after this time
                     long back = writer.awaitAcknowledgedSince(dead);
                     gaps.add(TimeUnit.NANOSECONDS.toMillis(back - killed));
                     leader.start();
@@ -88,7 +97,7 @@ class FailoverIT {
         return new Random(SEED);
     }
 
-    /** Sorts and prints. */
+    /** Sorts and prints the failover times, and returns their median. */
     private static long median(String since, List<Long> millis) {
         Collections.sort(millis);
         long median = millis.get(millis.size() / 2);
@@ -98,7 +107,7 @@ class FailoverIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"medium", "low"}) // "high" is a campaign's
+    @ValueSource(strings = {"medium", "low"}) // the campaigns cover "high"
     @Timeout(value = 12, unit = TimeUnit.MINUTES)
     @Tag("ci")
     void allThreeKilledAtOnceLoseNothing(String durability) throws Exception {
@@ -110,9 +119,9 @@ class FailoverIT {
             try (Writer writer = new Writer("live:", cluster::nodes)) {
                 for (int cycle = 1; cycle <= Math.max(1, CYCLES / 3); cycle++) {
                     writer.awaitMore(20);
-                    Thread.sleep(random.nextInt(MOST_WAIT_MILLIS)); // the kill's timing is the test's chance
+                    Thread.sleep(random.nextInt(MOST_WAIT_MILLIS)); // randomizes the time of the kill
                     List<NodeProcess> order = new ArrayList<>(cluster.nodes());
-                    Collections.shuffle(order, random); // who outlives the others by a moment may still acknowledge
+                    Collections.shuffle(order, random); // a node that dies last may still acknowledge writes
                     long killed = System.nanoTime();
                     for (NodeProcess node : order) {
                         node.note("killed with all others in cycle " + cycle);
@@ -143,7 +152,8 @@ class FailoverIT {
     @Test
     @Tag("ci")
     void nodeToldToStopHandsOverAndEndsWithZero() throws Exception {
-        // Followers that wait this long before they stand by themselves: who leads sooner was handed the leadership.
+        // Followers wait this long before they start an election, so an earlier new leader proves a leadership
+        // transfer.
         String[] options = {"--election-timeout-min", "20s", "--election-timeout-max", "30s"};
         try (ClusterProcesses cluster = new ClusterProcesses(folder, options).grow(3);
                 Writer writer = new Writer("live:", cluster::alive)) {
@@ -163,7 +173,7 @@ class FailoverIT {
         }
     }
 
-    /** Writes keys by Jedis, as an application does it. */
+    /** Writes keys with Jedis, as an application would. */
     private static void fillByJedis(NodeProcess leader, String prefix, int count) throws Exception {
         try (Jedis jedis = new Jedis("127.0.0.1", leader.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
             for (int i = 0; i < count; i += BATCH) {
@@ -174,7 +184,7 @@ class FailoverIT {
         }
     }
 
-    /** False if an election came in between. */
+    /** Writes a range of keys; returns false if a leader change made a write fail. */
     private static boolean isWritten(Jedis jedis, String prefix, int from, int to) {
         List<Response<String>> replies = new ArrayList<>();
         try (Pipeline pipeline = jedis.pipelined()) {

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Empty nodes in processes of their own, all started with the same options: they form one cluster. */
+/** Tests that empty node processes, all started with the same options, bootstrap exactly one cluster. */
 @Tag("ci")
 class FormingIT {
-    /** More: {@code -Dhuck.it.forming=100}. */
+    /** The number of bootstraps; for more, set {@code -Dhuck.it.forming=100}. */
     private static final int STARTS = Size.of("huck.it.forming", 1, 10);
 
     private static final long SEED = Long.getLong("huck.it.seed", 1);
@@ -47,7 +47,8 @@ class FormingIT {
         Random random = new Random(SEED);
         for (int start = 1; start <= STARTS; start++) {
             List<Integer> free = freePorts(4);
-            // The late one is known to nobody, and knows the others.
+            // The join list names only the first three nodes, so the late fourth node knows them but is unknown to
+            // them.
             String known = free.get(0) + "," + free.get(1) + "," + free.get(2);
             try (ClusterProcesses cluster = new ClusterProcesses(
                     folder.resolve("start" + start),
@@ -58,7 +59,7 @@ class FormingIT {
                 }
                 for (NodeProcess node : cluster.nodes()) {
                     node.launch();
-                    Thread.sleep(random.nextInt(MOST_WAIT_MILLIS)); // the test's chance
+                    Thread.sleep(random.nextInt(MOST_WAIT_MILLIS)); // randomizes the start times
                 }
                 cluster.awaitVoters(3);
                 cluster.prepare(options).start();
@@ -74,7 +75,7 @@ class FormingIT {
     }
 
     @Test
-    @EnabledOnOs(OS.LINUX) // where all of 127/8 is this machine
+    @EnabledOnOs(OS.LINUX) // on Linux all of 127/8 is loopback
     void aNameWithSeveralAddressesIsEnough() throws Exception {
         List<String> hosts = new ArrayList<>(List.of("127.0.0.2", "127.0.0.3", "127.0.0.4"));
         Path names = Files.write(
@@ -89,7 +90,7 @@ class FormingIT {
                         .launch();
             }
             cluster.awaitVoters(3);
-            cluster.awaitCaughtUp(); // Two elect a leader, of which the third may not have heard yet.
+            cluster.awaitCaughtUp(); // Two nodes can elect a leader before the third hears of it, hence the wait above.
             assertEquals(
                     1,
                     cluster.nodes().stream()
@@ -114,9 +115,9 @@ class FormingIT {
             assertEquals("0", one.info("raft").get("raft_cluster_id"));
             cluster.prepare(options).start();
             cluster.awaitVoters(3);
-            cluster.awaitCaughtUp(); // Two elect a leader, of which the third may not have heard yet.
+            cluster.awaitCaughtUp(); // The third node may hear of the leader late.
 
-            // What each start says is ignored once there is a cluster.
+            // Once the cluster exists, a restarted node ignores --expect.
             one.terminate();
             one.without("--expect").with("--expect", "2").start();
             cluster.awaitCaughtUp();

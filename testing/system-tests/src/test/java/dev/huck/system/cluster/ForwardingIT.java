@@ -25,21 +25,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that never ask the leader, but nodes that pass their commands on to it, or answer reads themselves. */
+/** Tests clients that connect only to followers, which forward commands to the leader or answer reads themselves. */
 @Timeout(180)
 @Tag("ci")
 class ForwardingIT {
     private static final int CLIENTS = 4;
     private static final int DEPTH = 8;
 
-    /** Each test starts again the nodes that it kills. */
+    /** The cluster is shared, so each test restarts the nodes that it kills. */
     @AutoClose
     private static ClusterProcesses cluster;
 
     private final AtomicBoolean stopped = new AtomicBoolean();
     private final AtomicLong answered = new AtomicLong();
 
-    /** What a client knows in the end: of so many increments how many were acknowledged, and how many may have been done. */
+    /** How many of a client's increments were acknowledged, and how many have an unknown outcome. */
     private record Count(long acknowledged, long unknown) {}
 
     @BeforeAll
@@ -67,7 +67,7 @@ class ForwardingIT {
                 awaitAnswered(300);
                 NodeProcess leader = cluster.awaitLeader();
                 leader.kill();
-                awaitAnswered(300); // by the others
+                awaitAnswered(300); // answered by the surviving nodes
                 leader.start();
             }
             stopped.set(true);
@@ -80,8 +80,8 @@ class ForwardingIT {
             System.out.printf(
                     "%d forwarded increments acknowledged, %d unknown, the counter is %d%n",
                     all.acknowledged, all.unknown, counter);
-            assertTrue(counter >= all.acknowledged, counter + " of " + all + ": an acknowledged one is lost");
-            assertTrue(counter <= all.acknowledged + all.unknown, counter + " of " + all + ": one was done twice");
+            assertTrue(counter >= all.acknowledged, counter + " of " + all + ": an acknowledged increment is lost");
+            assertTrue(counter <= all.acknowledged + all.unknown, counter + " of " + all + ": an increment ran twice");
             Checks.sameEverywhere(cluster);
         } finally {
             stopped.set(true);
@@ -94,7 +94,10 @@ class ForwardingIT {
         ClusterProcesses.await(more + " more answers", () -> answered.get() >= goal ? true : null);
     }
 
-    /** Sends pipelines to nodes that do not lead, with a mark of its own between the increments. */
+    /**
+     * Sends pipelines of increments to followers, with a unique ECHO after each increment to check the order of
+     * replies.
+     */
     private Count increments(int client) throws Exception {
         long acknowledged = 0;
         long unknown = 0;
@@ -118,7 +121,7 @@ class ForwardingIT {
                         Object reply = wire.receive();
                         replies++;
                         if (reply instanceof Long value) {
-                            assertTrue(value > before, value + " was answered behind " + before);
+                            assertTrue(value > before, value + " was answered after " + before);
                             before = value;
                             acknowledged++;
                             answered.incrementAndGet();
@@ -170,7 +173,7 @@ class ForwardingIT {
                 }
                 leader.kill();
                 long seen = written.get();
-                ClusterProcesses.await("writes without it", () -> written.get() > seen ? true : null);
+                ClusterProcesses.await("writes after the leader's kill", () -> written.get() > seen ? true : null);
                 leader.start();
                 cluster.awaitCaughtUp();
             }
@@ -183,7 +186,7 @@ class ForwardingIT {
         }
     }
 
-    /** Increments through whoever leads, one after the other; what is acknowledged is written down. */
+    /** Sends increments to the current leader one at a time, and records the last acknowledged value. */
     private Callable<Long> writes(AtomicLong written) {
         return () -> {
             while (!stopped.get()) {

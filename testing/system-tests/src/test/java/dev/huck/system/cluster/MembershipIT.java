@@ -26,12 +26,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes come and go while others write. */
+/** Tests adding, removing and readmitting members, and transferring leadership, with real node processes. */
 @Tag("ci")
 class MembershipIT {
     private static final int KEYS = Size.of("huck.it.many.keys", 5_000, 100_000);
 
-    /** Three voters with {@code --redirect try}, for the tests that change no member. */
+    /** Three voters with {@code --redirect try}, shared by the tests that do not change the membership. */
     @AutoClose
     private static ClusterProcesses shared;
 
@@ -58,7 +58,7 @@ class MembershipIT {
                 cluster.awaitVoters(4);
                 assertTrue(
                         Long.parseLong(fourth.stats().getOrDefault("last_snapshot_index", "0")) > 0,
-                        "it caught up without a snapshot: " + fourth.stats());
+                        "the fourth node caught up without a snapshot: " + fourth.stats());
 
                 cluster.awaitSettled();
                 NodeProcess leaving = cluster.awaitLeader();
@@ -78,7 +78,7 @@ class MembershipIT {
                 assertEquals(0, fourth.terminate(), fourth.complained());
                 fourth.start();
             }
-            Checks.sameEverywhere(cluster); // what came by snapshot too
+            Checks.sameEverywhere(cluster); // including the data installed by snapshot
         }
     }
 
@@ -88,9 +88,9 @@ class MembershipIT {
         try (ClusterProcesses cluster = ClusterProcesses.steady(folder, options).grow(1)) {
             NodeProcess leader = cluster.awaitLeader();
             NodeProcess learner = cluster.add("--learner");
-            cluster.awaitCaughtUp(); // Else the leader compacts its log before the learner has any of it.
+            cluster.awaitCaughtUp(); // Otherwise the leader compacts its log before the learner has any entry.
             Checks.fill(leader, "base:", KEYS);
-            cluster.awaitCaughtUp(); // Or keeps what the learner lacks.
+            cluster.awaitCaughtUp(); // Otherwise the leader keeps the entries that the learner lacks.
             Checks.compact(leader);
             cluster.awaitCaughtUp();
             Checks.snapshot(learner);
@@ -151,7 +151,9 @@ class MembershipIT {
             NodeProcess leader = cluster.awaitLeader();
             ClusterProcesses.await(
                     "the learner among the members",
-                    () -> ((List<?>) leader.ask("RAFTPEERS")).size() == 6 ? learner : null); // addresses and roles
+                    () -> ((List<?>) leader.ask("RAFTPEERS")).size() == 6
+                            ? learner
+                            : null); // three pairs of address and role
             NodeProcess transferee =
                     cluster.others(leader).get(cluster.others(leader).get(0) == learner ? 1 : 0);
             assertEquals(new Wire.Failure("TRY " + leader.address()), transferee.ask("RAFT", "TRANSFER"));
@@ -182,7 +184,7 @@ class MembershipIT {
     void everyNodeTellsWhatEveryMemberIsEvenWithoutALeader() throws Exception {
         try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(3)) {
             for (NodeProcess node : cluster.nodes()) {
-                // Any may answer too late.
+                // Any member may answer the status poll too late, so the check is retried.
                 ClusterProcesses.await("every member's role at " + node.address(), () -> {
                     NodeProcess leading = cluster.awaitLeader();
                     Map<Object, Object> roles = new TreeMap<>();
@@ -194,20 +196,20 @@ class MembershipIT {
             NodeProcess leader = cluster.awaitLeader();
             NodeProcess killed = cluster.others(leader).get(0);
             NodeProcess left = cluster.others(leader).get(1);
-            // A cluster that was in use before. A new one would stop when members of another one call its address.
+            // The foreign cluster needs data: a new, empty cluster would stop when members of another cluster connect
+            // to its address.
             NodeProcess used = new NodeProcess(folder.resolve("stranger"), Ports.free(), List.of());
             try (used) {
                 used.start();
                 ClusterProcesses.await(
-                        "a write of the stranger", () -> "OK".equals(used.ask("SET", "k", "v")) ? used : null);
+                        "a write on the foreign node", () -> "OK".equals(used.ask("SET", "k", "v")) ? used : null);
             }
             killed.kill();
             leader.kill();
             try (NodeProcess stranger = used.elsewhere(killed.port()).start()) {
                 assertTrue(stranger.isAlive());
-                // A node that has just started may answer too late, and the one that is left may have been elected
-                // meanwhile.
-                Map<Object, Object> states = ClusterProcesses.await("an answer of the stranger", () -> {
+                // The newly started node may answer too late, and the surviving node may have been elected meanwhile.
+                Map<Object, Object> states = ClusterProcesses.await("the foreign node's status", () -> {
                     Map<Object, Object> now = peers(left);
                     return "Timeout".equals(now.get(killed.address())) || "Leader".equals(now.get(left.address()))
                             ? null
@@ -233,7 +235,7 @@ class MembershipIT {
     void wipedVoterIsRefusedByNameAndTakesItsPlaceAgainWhenToldTo() throws Exception {
         try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(3)) {
             Checks.fill(cluster.awaitLeader(), "base:", 1000);
-            NodeProcess wiped = cluster.nodes().get(2); // It was started with --join.
+            NodeProcess wiped = cluster.nodes().get(2); // This node was started with --join.
             wiped.kill();
             wipe(wiped.data());
 
@@ -246,12 +248,12 @@ class MembershipIT {
             wipe(wiped.data());
 
             wiped.start("--readmit");
-            cluster.awaitCaughtUp(); // Until it is admitted, the third voter is the old member.
+            cluster.awaitCaughtUp(); // Until the wiped node is readmitted, the third voter is its old incarnation.
             cluster.awaitVoters(3);
             cluster.awaitSettled();
             Checks.holds(cluster.awaitLeader(), "base:", 1000);
             Checks.sameEverywhere(cluster);
-            // What it takes part in from now on counts: the two of them are a quorum without the third.
+            // The readmitted node counts as a voter: it forms a quorum with only one other node.
             cluster.others(wiped).get(0).kill();
             NodeProcess leader = cluster.awaitLeader();
             assertEquals("OK", leader.insist("SET", "after", "all"));
@@ -273,7 +275,7 @@ class MembershipIT {
                 assertEquals(3, copy.awaitExit(), copy.complained());
                 assertTrue(copy.complained().contains("this directory is an old copy"), copy.complained());
             }
-            // Nobody takes it for the member that has moved.
+            // The cluster must not mistake the copy for the original member at a new address.
             cluster.others(original).get(0).kill();
             NodeProcess leader = cluster.awaitLeader();
             assertEquals("OK", leader.insist("SET", "after", "all"));
@@ -312,7 +314,7 @@ class MembershipIT {
             assertEquals(3, lost.awaitExit(), lost.complained());
             int before = lost.complaints().size();
             lost.start();
-            List<String> lines = ClusterProcesses.await("a word", () -> {
+            List<String> lines = ClusterProcesses.await("the advice", () -> {
                 List<String> all = lost.complaints().stream()
                         .skip(before)
                         .filter(line -> !line.contains(" * "))
@@ -325,7 +327,7 @@ class MembershipIT {
                             && lines.get(0).contains("RAFTADDPEER " + lost.address() + " at the leader")
                             && lines.get(0).contains("empty " + lost.data().toRealPath()),
                     lines.get(0));
-            // What it says helps, both ways: here the one that needs no restart.
+            // Of the two remedies in the advice, this tests RAFTADDPEER, which needs no restart.
             assertEquals("OK", cluster.awaitLeader().ask("RAFTADDPEER", lost.address()));
             cluster.awaitVoters(2);
         }

@@ -15,10 +15,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that are known by their names, as pods are, and have another address after each start. */
+/** Tests nodes that are known by host name, like Kubernetes pods, and get a new IP address at each start. */
 @Tag("ci")
 class MovedNodeIT {
-    /** It takes about a second. A JVM would keep the old address for 30 seconds, from a few seconds before this time begins. */
+    /**
+     * Reconnecting takes about a second. The JVM's DNS cache would keep the old address for 30 seconds, starting a few
+     * seconds before the measurement.
+     */
     private static final long PATIENCE = TimeUnit.SECONDS.toNanos(15);
 
     @TempDir
@@ -48,11 +51,14 @@ class MovedNodeIT {
             long listens = System.nanoTime();
             ClusterProcesses.await(
                     "a write",
-                    () -> answers(first, "SET", "OK") || answers(after, "SET", "OK") ? first : null); // it takes both
+                    () -> answers(first, "SET", "OK") || answers(after, "SET", "OK")
+                            ? first
+                            : null); // a write needs both nodes
             long waited = System.nanoTime() - listens;
             System.out.println("the first write after " + TimeUnit.NANOSECONDS.toMillis(waited) + " ms");
             assertTrue(
-                    waited < PATIENCE, () -> "looked for in vain for " + TimeUnit.NANOSECONDS.toMillis(waited) + " ms");
+                    waited < PATIENCE,
+                    () -> "the moved node was unreachable for " + TimeUnit.NANOSECONDS.toMillis(waited) + " ms");
         }
     }
 

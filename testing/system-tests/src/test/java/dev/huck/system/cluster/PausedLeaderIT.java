@@ -16,7 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A leader whose process stands still until long after an election wakes up and believes that it leads. It must not act on that. */
+/**
+ * Tests that a leader that was suspended during an election, and still believes it leads, serves no stale read when it
+ * resumes.
+ */
 @Tag("ci")
 class PausedLeaderIT {
     private static final int PAUSE_MILLIS = Size.of("huck.it.pause", 2_000, 10_000);
@@ -38,7 +41,7 @@ class PausedLeaderIT {
             }
 
             old.pause();
-            // These wait in the socket, and are the first that it sees when it wakes up.
+            // These reads wait in the socket buffers, and are the first input that the old leader sees when it resumes.
             for (Wire wire : waiting) {
                 wire.send("GET", "k");
             }
@@ -64,7 +67,7 @@ class PausedLeaderIT {
         }
     }
 
-    /** The new value, an error, or a closed connection: anything but the old value. */
+    /** Accepts the new value, an error or a closed connection, but not the old value. */
     private static void assertNotOld(Wire wire, String key) throws IOException {
         Object reply;
         try {

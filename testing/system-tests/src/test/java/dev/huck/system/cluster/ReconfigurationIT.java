@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes are restarted one by one, with another version of the protocol or at another address, while others write. */
+/** Tests protocol upgrades, address changes and the replacement of members in a running cluster. */
 @Tag("long")
 class ReconfigurationIT {
     private static final Object NEWEST = 3L;
@@ -25,13 +25,13 @@ class ReconfigurationIT {
     @TempDir
     Path folder;
 
-    /** A line of RAFT CONFIG; of the members, all that is said of one. */
+    /** Returns the named field of the node's RAFT CONFIG reply. */
     private static Object config(NodeProcess node, String name) throws IOException {
         List<?> pairs = (List<?>) node.ask("RAFT", "CONFIG");
         return pairs.get(pairs.indexOf(name) + 1);
     }
 
-    /** Where the members are; their ids may still be the addresses at which they were first. */
+    /** Returns the members' current addresses; a member's id may still be its original address. */
     private static List<Object> addresses(NodeProcess node) throws IOException {
         List<Object> addresses = new ArrayList<>();
         for (Object member : (List<?>) config(node, "members")) {
@@ -48,14 +48,14 @@ class ReconfigurationIT {
             try (Writer writer = new Writer("live:", cluster::nodes)) {
                 writer.awaitAcknowledgedSince(System.nanoTime());
                 for (NodeProcess node : List.copyOf(cluster.nodes())) {
-                    assertEquals(1L, config(cluster.awaitLeader(), "protocol"), "until the last has changed");
+                    assertEquals(1L, config(cluster.awaitLeader(), "protocol"), "until the last node is upgraded");
                     assertEquals(0, node.terminate(), node.complained());
                     node.without("--protocol-max").start();
                     cluster.awaitCaughtUp();
                     writer.awaitAcknowledgedSince(System.nanoTime());
                 }
                 cluster.awaitConfig("protocol", NEWEST);
-                // And it is really used: only the new version says how far each machine is.
+                // The new protocol is really in use: only it reports each member's applied index.
                 ClusterProcesses.await("every member's applied index", () -> {
                     List<?> members = (List<?>) config(cluster.awaitLeader(), "members");
                     for (Object member : members) {
@@ -80,7 +80,7 @@ class ReconfigurationIT {
                 NodeProcess node =
                         i == 0 ? cluster.awaitLeader() : cluster.nodes().get(0);
                 cluster.nodes().remove(node);
-                node.kill(); // Nobody answers at the old address any more.
+                node.kill(); // The node moves to a new port, and nothing listens at its old address.
                 NodeProcess moved = node.elsewhere(Ports.free());
                 moved.start();
                 cluster.nodes().add(moved);
@@ -106,7 +106,7 @@ class ReconfigurationIT {
             ClusterProcesses.await(
                     "a learner", () -> "Learner".equals(learner.stats().get("state")) ? learner : null);
             cluster.awaitSettled();
-            // It waits to be called: there is nobody where it asks.
+            // No node listens at this node's join address, so it waits until the leader contacts it.
             NodeProcess waiting =
                     new NodeProcess(folder.resolve("waiting"), Ports.free(), List.of("-j", "" + Ports.free()));
             cluster.nodes().add(waiting.start());

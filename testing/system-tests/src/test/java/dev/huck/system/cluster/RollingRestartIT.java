@@ -22,16 +22,16 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes are restarted one after the other, by the commands in docs/operations/upgrade.md, each under a client that knows no other node:
- * Lettuce as it is by default, which connects again and sends again what was not answered. No caller sees an error.
+ * Restarts three nodes one at a time with the commands in docs/operations/upgrade.md, and asserts that no client sees
+ * an error. Each client knows only one node and uses Lettuce's defaults, which reconnect and resend unanswered
+ * commands.
  */
 @Timeout(600)
 @Tag("ci")
 class RollingRestartIT {
-    /** Of each node. */
     private static final int CALLERS = 3;
 
-    /** Of each caller, between two restarts. */
+    /** How many rounds of SET and GET each client must complete between two restarts. */
     private static final int ANSWERS = 50;
 
     @TempDir
@@ -39,7 +39,7 @@ class RollingRestartIT {
 
     private final AtomicBoolean stopped = new AtomicBoolean();
 
-    /** Writes and reads its own key, and remembers what went wrong. */
+    /** A client thread that writes and reads its own key, and records the first error. */
     private final class Caller extends Thread {
         private final NodeProcess node;
         private final AtomicLong answered = new AtomicLong();
@@ -79,7 +79,7 @@ class RollingRestartIT {
         }
     }
 
-    /** Waits until each caller has got some more answers. */
+    /** Waits until every client has received further replies. */
     private static void awaitMore(List<Caller> callers) throws Exception {
         List<Long> goals =
                 callers.stream().map(caller -> caller.answered.get() + ANSWERS).toList();
@@ -93,7 +93,9 @@ class RollingRestartIT {
         }
     }
 
-    /** The manual's three lines: stop it, start it as before, and look until it has caught up. */
+    /**
+     * Follows the manual's three lines: stop the node, start it with the same options, and poll until it has caught up.
+     */
     private static void restart(NodeProcess node, ClusterProcesses cluster) throws Exception {
         List<String> lines = Files.readAllLines(Home.resolve("docs/operations/upgrade.md")).stream()
                 .dropWhile(line -> !line.startsWith("kill $PID"))
@@ -134,7 +136,7 @@ class RollingRestartIT {
                 }
             }
             awaitMore(callers);
-            // The node that leads is restarted too, and maybe the one that follows it as leader.
+            // The leader is restarted too, and possibly its successor as well.
             for (NodeProcess node : cluster.nodes()) {
                 restart(node, cluster);
                 awaitMore(callers);

@@ -34,10 +34,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Clients that repeat until they have an answer, while leaders are killed: each increment counts once. */
+/** Tests that each increment is applied exactly once when session clients retry while leaders are killed. */
 @Tag("ci")
 class SessionIT {
-    /** At least: the clients go on until the last leader that was killed is back. */
+    /** The minimum number of increments; the clients continue until the last killed leader has restarted. */
     private static final int INCREMENTS = Integer.getInteger("huck.it.increments", 1_000);
 
     private static final int CLIENTS = 4;
@@ -51,7 +51,7 @@ class SessionIT {
     private final AtomicInteger attempts = new AtomicInteger();
     private final AtomicInteger lost = new AtomicInteger();
 
-    /** One connection to a real node; some replies are read and thrown away, as if the network had lost them. */
+    /** A connection to a real node that discards some replies, as if the network had lost them. */
     private final class Connection implements Client {
         private final Wire wire;
         private final BooleanSupplier loses;
@@ -96,7 +96,7 @@ class SessionIT {
             try {
                 wire.close();
             } catch (IOException e) {
-                // It is gone either way.
+                // The connection is dropped either way.
             }
         }
     }
@@ -125,7 +125,7 @@ class SessionIT {
                 NodeProcess leader = cluster.awaitLeader();
                 leader.kill();
                 int seen = done.get();
-                // The others go on without it, and it comes back to a log that has moved on.
+                // The other nodes continue without the killed leader, so its log is behind when it restarts.
                 awaitDone(seen + 1, clients);
                 leader.start();
                 cluster.awaitCaughtUp();
@@ -150,7 +150,7 @@ class SessionIT {
         }
     }
 
-    /** However long it takes, as long as no client has failed. */
+    /** Waits without a timeout for the given number of increments; fails if a client has failed. */
     private void awaitDone(int count, List<Future<Long>> clients) throws Exception {
         while (done.get() < count) {
             for (Future<Long> client : clients) {
@@ -162,7 +162,9 @@ class SessionIT {
         }
     }
 
-    /** Adds one again and again, each at once or after repeats; gives the last reply. */
+    /**
+     * Returns a task that increments the counter, with retries, until it is stopped, and then returns the last reply.
+     */
     private Callable<Long> increments(ClusterProcesses cluster, Random random) {
         ExactlyOnceClient.Nodes nodes = leader -> connect(cluster, leader, random);
         return () -> {
@@ -170,7 +172,7 @@ class SessionIT {
                 long last = 0;
                 while (!stopped.get()) {
                     long now = client.send("INCR", "counter").asLong();
-                    assertTrue(now > last, () -> "a reply of before");
+                    assertTrue(now > last, () -> "the counter did not increase");
                     last = now;
                     done.incrementAndGet();
                 }

@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** bin/huck-crash, as a user calls it. */
+/** Runs the power failure and disk fault campaigns of {@code bin/huck-crash} as a user would. */
 @Tag("long")
 class CrashIT {
-    /** Of each campaign; the program itself runs as many as it is told. */
+    /** The number of cycles that the tests run for each campaign. */
     private static final int CYCLES = Size.of("huck.it.cycles", 1, 3);
 
-    /** Where the second differs from the first. */
+    /** The number of cycles for campaigns whose second cycle differs from the first. */
     private static final int TWO_CYCLES = Math.max(2, CYCLES);
 
     @TempDir
@@ -37,7 +37,7 @@ class CrashIT {
         return new BinProgram("huck-crash", arguments.toArray(String[]::new));
     }
 
-    /** Runs it to its end and returns what it printed. */
+    /** Runs huck-crash to completion, asserts its exit code, and returns its output. */
     private String run(int exit, String... options) throws Exception {
         try (BinProgram program = start(options)) {
             String all = program.printed("cycles=");
@@ -49,7 +49,7 @@ class CrashIT {
         }
     }
 
-    /** Of a single one, so that nobody else has what it acknowledged; three come below. */
+    /** Uses a single node, so that no replica can hide a lost write; other tests use three nodes. */
     @Test
     void powerCutsOfAllNodesLoseNothingAtHighAlsoWhenTheLaboratoryItselfIsKilled() throws Exception {
         String[] options = {
@@ -68,10 +68,10 @@ class CrashIT {
             assertTrue(before.contains("cycle=1 "), before);
             program.kill();
         }
-        assertEquals(2, mounts(), "what it left behind: a disk, and the folder that it is in");
+        assertEquals(2, mounts(), "mounts left by the killed run: a disk and its parent folder");
 
         String all = run(0, options);
-        assertFalse(all.contains("cycle=1 "), "what is in the ledger is not done again: " + all);
+        assertFalse(all.contains("cycle=1 "), "a cycle in the ledger was repeated: " + all);
         assertTrue(all.contains("cycle=2 ") && all.contains("cycles=" + TWO_CYCLES + " "), all);
         assertTrue(all.matches("(?s).*cycles=" + TWO_CYCLES + " .* lost=0 violations=0 .*"), all);
         assertNothingLeft();
@@ -83,13 +83,13 @@ class CrashIT {
         assertNothingIsLost("power-one,power-minority", CYCLES, "--nodes", "3");
     }
 
-    /** With the default seed, first a follower's and then the leader's. */
+    /** With the default seed, a follower's disk is frozen first and then the leader's. */
     @Test
     void aDiskThatStandsStillCostsNoWrite() throws Exception {
         assertNothingIsLost("stall", TWO_CYCLES);
     }
 
-    /** Nobody else has what this node acknowledged. */
+    /** Uses a single node, so that no replica can hide a lost write. */
     @Test
     void aFullDiskAndAKilledNodeLoseNothing() throws Exception {
         assertNothingIsLost("full-disk,kill", CYCLES, "--nodes", "1");
@@ -109,16 +109,16 @@ class CrashIT {
         assertNothingLeft();
     }
 
-    /** Nobody else has what this node acknowledges. */
+    /** Uses a single node, so that no replica can hide a lost write. */
     @Test
     void aSyncThatFailsIsTheLastWordOfANode() throws Exception {
-        int cycles = Math.max(3, CYCLES); // Three kinds of syncs take turns.
+        int cycles = Math.max(3, CYCLES); // The campaign rotates through three kinds of syncs.
         String all = run(0, "--cycles", "" + cycles, "--nodes", "1", "--campaign", "sync-failure");
         assertTrue(all.contains(".log1 is to fail"), all);
         assertTrue(all.matches("(?s).*cycles=" + cycles + " .* lost=0 violations=0 .*"), all);
     }
 
-    /** Chronicle leaves all writing to the operating system then, so much is lost. */
+    /** At low durability Chronicle leaves flushing to the operating system, so many writes are lost. */
     @Test
     void powerIsReallyCutAndBelowHighTheEndOfWhatWasAcknowledgedIsGone() throws Exception {
         String all = run(0, "--cycles", "1", "--backend", "chronicle", "--durability", "low");

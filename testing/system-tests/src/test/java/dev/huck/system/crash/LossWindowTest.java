@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Power is cut at second 10 and back at 11; all is read at 20. */
+/**
+ * In these histories the power is cut at second 10, all nodes are down at second 11, and all keys are read at second
+ * 20.
+ */
 class LossWindowTest {
     private static long seconds(double at) {
         return (long) (at * TimeUnit.SECONDS.toNanos(1));

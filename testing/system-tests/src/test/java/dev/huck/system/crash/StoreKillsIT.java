@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** bin/huck-crash for log stores alone. */
+/** Runs the kill-store campaign of {@code bin/huck-crash}, which tests log stores without a node. */
 @Tag("long")
 class StoreKillsIT {
     @TempDir

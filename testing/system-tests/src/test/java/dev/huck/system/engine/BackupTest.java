@@ -36,18 +36,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshots of a running cluster, and new clusters made of them. */
+/** Tests taking backups of a running cluster and restoring new clusters from them. */
 class BackupTest {
     @RegisterExtension
     static final TestCluster CLUSTER = TestCluster.of(3, Tickets::machine)
-            // A new leader may take a snapshot before it has applied the last ticket.
+            // Long timeouts prevent elections: a new leader might take a snapshot before it has applied the last
+            // ticket.
             .options(options ->
                     options.electionTimeoutMin(Duration.ofSeconds(10)).electionTimeoutMax(Duration.ofSeconds(20)));
 
     @TempDir
     Path folder;
 
-    /** A leader that is closed may wait for a successor for an election timeout. */
+    /** Kills the leader, because closing it may wait an election timeout for a successor. */
     @AfterAll
     static void stopAtOnce() {
         CLUSTER.killLeader();
@@ -62,7 +63,7 @@ class BackupTest {
         return pairs;
     }
 
-    /** Takes a snapshot and fetches it in small parts. Returns the index that it covers. */
+    /** Takes a snapshot, downloads it in small ranges, and returns its last included index. */
     private static long backUp(Path to) throws IOException {
         try (Client client = CLUSTER.node(CLUSTER.leader()).client()) {
             Map<String, String> taken = pairs(ask(client, "RAFT", "SNAPSHOT", "NOW"));
@@ -98,7 +99,7 @@ class BackupTest {
         AtomicBoolean stop = new AtomicBoolean();
         CountDownLatch started = new CountDownLatch(1);
         CompletableFuture<TreeMap<Long, Long>> load = CompletableFuture.supplyAsync(() -> {
-            TreeMap<Long, Long> tickets = new TreeMap<>(); // by the index of their entries
+            TreeMap<Long, Long> tickets = new TreeMap<>(); // tickets by log index
             try (Client client = CLUSTER.node(CLUSTER.leader()).client()) {
                 while (!stop.get()) {
                     long ticket = ask(client, "ticket").asLong();
@@ -132,9 +133,10 @@ class BackupTest {
         backUp(backup);
         Options first = options("first").restore(backup).build();
         with(first, client -> assertEquals(last + 1, ask(client, "ticket").asLong()));
-        try (Node again = Node.open(first, Tickets::machine)) { // with the same options
+        try (Node again = Node.open(first, Tickets::machine)) { // restarted with the same options
             assertTrue(again.awaitLeader(Duration.ofSeconds(30)).isPresent());
-            // As a learner: a second voter that is slow to start could cost the first its leadership.
+            // The second node joins as a learner: a second voter that starts slowly could make the first node step
+            // down.
             with(options("second").join(again.address()).learner(true).build(), client -> {
                 try (Client old = again.client()) {
                     assertEquals(last + 2, ask(old, "ticket").asLong());
@@ -151,7 +153,10 @@ class BackupTest {
         Path backup = folder.resolve("backup");
         backUp(backup);
         with(options("data").restore(backup).build(), client -> {
-            assertEquals(ticket, ask(client, "RAFT", "SESSION", "DO", session, 1, 1, "ticket"), "was done before");
+            assertEquals(
+                    ticket,
+                    ask(client, "RAFT", "SESSION", "DO", session, 1, 1, "ticket"),
+                    "the session's command must not run again");
             assertTrue(Long.parseLong(pairs(ask(client, "MACHINE")).get("now")) > 1_700_000_000_000_000_000L);
         });
     }
@@ -193,7 +198,7 @@ class BackupTest {
                 .orThrow());
     }
 
-    /** What another program keeps. */
+    /** The state of a different application, which cannot read the ticket counter's backup. */
     private static final class Guests {
         private final List<String> names = new ArrayList<>();
     }

@@ -23,18 +23,19 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * A machine that uses all that may differ between nodes if it isn't replicated: time, random numbers, calls at a time,
- * commands that wait, and commands that one node prepares. Parcels lie here until they are taken or too old.
+ * A state machine that uses every feature that could make nodes diverge: time, random numbers, scheduled ticks,
+ * blocking commands, and commands prepared on one node. It stores named values, called parcels, until they are taken or
+ * expire.
  */
 final class Everything implements Machine {
-    /** What a parcel has in it, and when it is thrown away. */
+    /** The content of a parcel and its expiry time. */
     private record Parcel(String content, long end) {}
 
     private final Map<String, Parcel> parcels = new TreeMap<>();
     private int thrown;
     private long history;
     private final Consumer<String> did;
-    /** Not replicated: only the node that prepares a command counts it. */
+    /** Not replicated: only the node that prepares a command increments this counter. */
     private final AtomicLong inventions = new AtomicLong();
 
     private final CommandTable commands = CommandTable.builder()
@@ -43,7 +44,7 @@ final class Everything implements Machine {
             .prepared(
                     "invent",
                     arity(2),
-                    // Another result each time, and on each node.
+                    // The prepared command differs on every call and on every node.
                     (caller, command) -> Command.of(
                             "leave", command.bytes(0), "invention " + inventions.incrementAndGet(), command.bytes(1)),
                     UnaryOperator.identity())
@@ -51,9 +52,9 @@ final class Everything implements Machine {
             .build();
 
     /**
-     * Creates an empty machine.
+     * Creates a state machine without parcels.
      *
-     * @param did told what the machine has done, so that tests know that they came to it
+     * @param did is notified of each action of the state machine, so that tests can assert that every path was reached
      */
     Everything(Consumer<String> did) {
         this.did = did;
@@ -80,7 +81,9 @@ final class Everything implements Machine {
         }
     }
 
-    /** One bit that differs stays for ever. */
+    /**
+     * Mixes the time, a random number and the log position into a hash, so that any divergence persists in the state.
+     */
     private void remember(WriteContext context) {
         history = history * 31 + context.nanos();
         history = history * 31 + context.random().nextLong();

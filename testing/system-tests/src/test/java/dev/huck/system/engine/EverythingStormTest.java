@@ -12,9 +12,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** {@link Everything} on simulated clusters with all faults. {@code -Dhuck.storms=1000} runs more of them. */
+/**
+ * Runs {@link Everything} on simulated clusters with all kinds of faults. {@code -Dhuck.storms=1000} runs more seeds.
+ */
 @Tag("ci")
-@Timeout(value = 1, unit = TimeUnit.HOURS) // For a thousand seeds.
+@Timeout(value = 1, unit = TimeUnit.HOURS) // Long enough for a thousand seeds.
 class EverythingStormTest {
     private static Command command(RandomGenerator random) {
         String parcel = "p" + random.nextInt(12);

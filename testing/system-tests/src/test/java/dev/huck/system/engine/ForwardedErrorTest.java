@@ -30,7 +30,7 @@ class ForwardedErrorTest {
         for (int number = 0; number < 2; number++) {
             try (Client client = cluster.node(number).client()) {
                 Answer answer;
-                do { // An election may come in between.
+                do { // Retries, because an election may interrupt the command.
                     answer = client.ask(Command.of("pay")).toCompletableFuture().get(60, TimeUnit.SECONDS);
                 } while (!answer.result().equals(new Result.Error(TEXT)));
                 assertEquals(Answer.Outcome.ANSWERED, answer.outcome(), "at node " + number);

@@ -22,12 +22,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that has created a cluster, although it was meant for another one. */
+/** Tests a node that has bootstrapped its own cluster although it was meant to be a member of another cluster. */
 @Timeout(120)
 class FounderTest {
     @RegisterExtension
     final TestCluster cluster = TestCluster.of(1, Tickets::machine)
-            // A change of members fails if the new voter is silent for an election timeout.
+            // A membership change fails if the new voter is silent for an election timeout, so the timeouts are long.
             .options(options ->
                     options.electionTimeoutMin(Duration.ofSeconds(2)).electionTimeoutMax(Duration.ofSeconds(3)));
 
@@ -36,7 +36,7 @@ class FounderTest {
 
     private final String address = "127.0.0.1:" + Ports.free();
 
-    /** A leader that is closed may wait for a successor for an election timeout. */
+    /** Kills the leader, because closing it may wait an election timeout for a successor. */
     @AfterEach
     void stopAtOnce() {
         cluster.kill(0);
@@ -50,7 +50,7 @@ class FounderTest {
         return Node.open(options.build(), Tickets::machine);
     }
 
-    /** Asks again while there is no leader. */
+    /** Requests a ticket, and retries while there is no leader. */
     private static long ticket(Node node) throws InterruptedException {
         while (true) {
             try (Client client = node.client()) {
@@ -109,7 +109,7 @@ class FounderTest {
     @Test
     void aWriteBetweenTheInvitationAndTheStopIsKept() throws Exception {
         try (Node node = open(options("own"))) {
-            Files.createFile(folder.resolve("own/node.unused")); // as an invitation leaves it
+            Files.createFile(folder.resolve("own/node.unused")); // the marker file that an invitation creates
             assertEquals(1, ticket(node));
         }
         try (Node node = open(options("own"))) {
@@ -117,7 +117,7 @@ class FounderTest {
         }
     }
 
-    /** Leaves a cluster of two that misses the member at the address. */
+    /** Adds a second voter at this test's address and closes it, which leaves the cluster with a missing member. */
     private void loseMember() throws Exception {
         try (Node member = open(options("lost").join(cluster.node(0).address()))) {
             while (member.status().members().stream()

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * All nodes have the same bytes, whether they have seen each command, run the log again, or were given a snapshot: also
- * when the machine uses time, random numbers, commands that wait and the like.
+ * Tests that all nodes have byte-identical state, whether they applied each command live, replayed the log or installed
+ * a snapshot, even if the state machine uses time, random numbers and blocking commands.
  */
 class SameStateTest {
     private static final AtomicInteger RESTORED = new AtomicInteger();
@@ -35,7 +35,7 @@ class SameStateTest {
     static final TestCluster CLUSTER = TestCluster.of(3, SameStateTest::machine)
             .options(options -> options.consistency(Consistency.LOW)
                     .logTailBytes(0)
-                    // With another leader, the log would not be shortened.
+                    // Long timeouts prevent elections: a new leader's log would not be compacted.
                     .electionTimeoutMin(Duration.ofSeconds(2))
                     .electionTimeoutMax(Duration.ofSeconds(4)));
 
@@ -58,7 +58,7 @@ class SameStateTest {
         }
     }
 
-    /** The state once a node has applied all that the leader has. */
+    /** Returns a node's state once the node has applied the leader's whole log. */
     private static String settled(Node node) throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         Node leader = CLUSTER.node(CLUSTER.leader());
@@ -76,7 +76,7 @@ class SameStateTest {
             for (int i = 0; i < 50; i++) {
                 ask(client, "invent", "p" + i, i % 3 == 0 ? 20 : 3_600_000);
             }
-            // Outlasts the short-lived parcels: else they might be thrown away while states are compared.
+            // Blocks until the short-lived parcels have expired; otherwise they might expire while states are compared.
             ask(client, "take", "nothing", 30);
             waiting.add(other.send("take", "awaited", 60_000).toCompletableFuture());
             ask(client, "leave", "awaited", "at last", 60_000);
@@ -90,7 +90,7 @@ class SameStateTest {
     @Test
     void nodesHaveTheSameBytesHoweverTheyGotThem() throws Exception {
         work();
-        CLUSTER.send("RAFT", "SNAPSHOT", "NOW"); // The log is kept from the second to last one on.
+        CLUSTER.send("RAFT", "SNAPSHOT", "NOW"); // The log is kept from the second newest snapshot on.
         int follower = (CLUSTER.leader() + 1) % 3;
         CLUSTER.kill(follower);
         work();
@@ -127,7 +127,7 @@ class SameStateTest {
         }
     }
 
-    /** The values of a reply that consists of names and values. */
+    /** Returns the values of a reply that consists of name-value pairs. */
     private static String[] words(Result result) {
         List<Result> elements = ((Result.Array) result.orThrow()).elements();
         return IntStream.range(0, elements.size() / 2)

@@ -3,8 +3,8 @@ package dev.huck.system.engine;
 import dev.huck.raft.testkit.cluster.TestCluster;
 
 /**
- * Prints how long a test cluster of three takes to start: the first one in a JVM, and the next. No test, as the time depends on
- * the machine; {@code docs/internals/testing.md} has the command.
+ * Prints how long the first and the second three-node test cluster in a JVM take to start. This is not a test, because
+ * the time depends on the machine.
  */
 final class StartTime {
     private StartTime() {}

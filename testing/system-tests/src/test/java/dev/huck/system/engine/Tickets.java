@@ -3,7 +3,7 @@ package dev.huck.system.engine;
 import dev.huck.json.Machines;
 import dev.huck.raft.api.Machine;
 
-/** A counter, for tests in which the machine does not matter. */
+/** A counter, for tests in which the choice of state machine does not matter. */
 final class Tickets {
     private long last;
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The archive, unpacked into a folder with a space in its name, where there is a Java runtime and no JDK. */
+/** Tests the distribution archive, unpacked into a folder with a space in its name and run on a JRE without a JDK. */
 @Tag("long")
 class ArchiveIT {
     private static final String MACHINE =
@@ -109,7 +109,7 @@ class ArchiveIT {
         assertEquals(0, start("huck-log", "verify", "clone-data").waitFor());
     }
 
-    /** Compiles a class, and puts its jar where a user would. */
+    /** Compiles a class and puts its jar into the distribution's {@code lib} folder, as a user would. */
     private static void addClass(String name, String source) throws Exception {
         Path file = folder.resolve(name + ".java");
         Files.writeString(file, source);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real Java takes the archive that bin/clone has made with it. */
+/** Tests that a real JVM uses the class data sharing archive that {@code bin/clone} created with it. */
 @Tag("ci")
 class ClassArchiveIT {
 

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node with the default options needs neither the other log stores, nor scripts, nor HTTP. Prints the size of the rest. */
+/**
+ * Tests that a node with default options runs without the jars for other log stores, scripts and HTTP, and prints the
+ * size of the required jars.
+ */
 @Tag("ci")
 class FewestJarsIT {
     private static final Pattern NEEDED = Pattern.compile("(example-clone|huck-server|raft-api|raft-core|log-segment"

@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** What the modes of files allow; and how a program is started that they bind, which by itself they don't when root runs it. */
+/** Sets file permissions, and starts programs so that the permissions apply even to root. */
 final class FileModes {
-    /** By these root reads and writes what it likes. */
+    /** The Linux capabilities that let root ignore file permissions. */
     private static final String POWERS = "-dac_override,-dac_read_search";
 
     private static final List<List<String>> WAYS =
@@ -21,9 +21,9 @@ final class FileModes {
     private FileModes() {}
 
     /**
-     * What is to stand before a command that is to obey the modes of files. Skips the test where there is no way.
+     * Returns a command prefix that makes a program obey file permissions. Skips the test if no prefix works.
      *
-     * @param folder takes a file to try it on
+     * @param folder receives an unreadable probe file
      */
     static List<String> obeyed(Path folder) throws Exception {
         Path closed = Files.createFile(folder.resolve("closed"));
@@ -45,10 +45,10 @@ final class FileModes {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        return process.waitFor() != 7; // a way that does not even start the shell is none
+        return process.waitFor() != 7; // 7 means that the shell started and could not read the file
     }
 
-    /** Sets a mode, as ls shows it, and returns the one before. */
+    /** Sets permissions in the notation of ls, and returns the previous permissions. */
     static String set(Path path, String mode) throws IOException {
         Set<PosixFilePermission> before = Files.getPosixFilePermissions(path);
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(mode));

@@ -25,7 +25,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The programs in bin, in a tree of their own, with a Maven and a Java that only write down that they were called. */
+/**
+ * Tests the launcher scripts of {@code bin} in a temporary source tree, with fake mvn and java programs that only
+ * record their calls.
+ */
 class LauncherTest {
     private static final Path BIN = Home.resolve("bin");
 
@@ -122,7 +125,10 @@ class LauncherTest {
         assertEquals(1, builds());
     }
 
-    /** Maven builds every module that a pom names, unless the name is in a profile that the launchers turn off. */
+    /**
+     * Maven builds every module that a pom depends on, unless the dependency is in a profile that the launchers turn
+     * off.
+     */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -269,7 +275,7 @@ class LauncherTest {
         assertEquals("de_DE.UTF-8\n", run(folder, List.of("env", "LC_ALL=de_DE.UTF-8", clone)).out);
     }
 
-    /** Neither the node's arguments nor, while it builds, those of the launcher have them. */
+    /** Secrets appear neither in the node's command line nor, during the build, in the launcher's. */
     @ParameterizedTest
     @ValueSource(
             strings = {"--auth|a secret|-p|1", "-auth|a secret|-p|1", "-p|1|--auth=a secret", "-p|1|-auth=a secret"})
@@ -338,7 +344,7 @@ class LauncherTest {
         Files.writeString(app.resolve("chronicle-jvm.args"), "");
         assertEquals(0, flagsOfChronicle(null).size(), "the jar was taken away");
         Files.writeString(app.resolve("lib/log-chronicle-1.jar"), "");
-        assertEquals(1, flagsOfChronicle(null).size(), "there is no telling which Java it is");
+        assertEquals(1, flagsOfChronicle(null).size(), "the Java version is unknown");
         assertEquals(1, flagsOfChronicle("17.0.15").size());
         assertEquals(1, flagsOfChronicle("22").size());
         assertEquals(2, flagsOfChronicle("23").size());
@@ -379,7 +385,7 @@ class LauncherTest {
                 List.of(
                         "env",
                         "JAVA_HOME=" + home,
-                        "HUCK_JOIN=127.0.0.1:1", // for the node itself, not for the one that makes the archive
+                        "HUCK_JOIN=127.0.0.1:1", // must not reach the JVM that creates the archive
                         "NOTIFY_SOCKET=@none",
                         root.resolve("bin/clone").toString()));
         assertEquals(0, run.code, run.err);
@@ -392,7 +398,10 @@ class LauncherTest {
                 .orElse("");
     }
 
-    /** What a Java is told whose version is in a file, as in every JDK; null for one without the file. */
+    /**
+     * Returns the Chronicle flags that the launcher passes to a JDK of the given version; a null version means a JDK
+     * without a release file.
+     */
     private List<String> flagsOfChronicle(String version) throws Exception {
         Run run = run(
                 folder,
@@ -436,7 +445,7 @@ class LauncherTest {
             }
             return;
         }
-        // A path with all programs but flock.
+        // Builds a PATH that has every program except flock.
         Path others = Files.createDirectories(folder.resolve("others"));
         for (String directory : path.split(":")) {
             String[] names = Path.of(directory).toFile().list((parent, name) -> !name.equals("flock"));
@@ -491,7 +500,7 @@ class LauncherTest {
         return Files.exists(builds) ? Files.readAllLines(builds).size() : 0;
     }
 
-    /** Makes everything an hour old: the clock of a file system may be coarse. */
+    /** Backdates all files by an hour, because file system timestamps may be coarse. */
     private static void age(Path tree) throws IOException {
         FileTime past = FileTime.from(Instant.now().minusSeconds(3600));
         try (var files = Files.walk(tree)) {

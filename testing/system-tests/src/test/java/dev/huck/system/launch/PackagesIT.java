@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What deploy/packages/build makes: unpacked, but not installed on this machine. */
+/**
+ * Tests the tar archive and the Debian package from {@code deploy/packages/build}, by unpacking them without installing
+ * them.
+ */
 @Tag("long")
 class PackagesIT {
     private static final Path ROOT = Home.root();
@@ -160,7 +163,7 @@ class PackagesIT {
         run(List.of("dpkg-deb", "-x", debianPackage().toString(), tree.toString()));
         String text = Files.readString(tree.resolve("usr/lib/systemd/system/huck.service"));
         assertTrue(text.contains("\nExecStart=/usr/bin/huck --config /etc/huck/huck.conf\n"), text);
-        // Neither the program nor the page is installed here.
+        // The program and its man page are not installed on this machine, so the check must not look for them.
         Path unit = Files.writeString(folder.resolve("huck.service"), text.replace("/usr/bin/huck", "/bin/sh"));
         assertEquals(
                 "",

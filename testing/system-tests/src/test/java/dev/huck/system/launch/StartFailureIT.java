@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A start that can't be ends with one clear line, a code that says so, and nothing damaged. */
+/** Tests that a node that cannot start prints one clear line, exits with the matching code, and damages no files. */
 @Tag("ci")
 class StartFailureIT {
     @TempDir
@@ -55,7 +55,7 @@ class StartFailureIT {
         assertTrue(line.contains(photos.toString()), line);
         assertEquals("meow", Files.readString(photos.resolve("cat.jpg")));
         try (var files = Files.list(photos)) {
-            assertEquals(1, files.count(), "something was left there");
+            assertEquals(1, files.count(), "the failed start left files behind");
         }
     }
 
@@ -67,7 +67,10 @@ class StartFailureIT {
         assertEquals("text", Files.readString(file));
     }
 
-    /** Of each a name in the directory, or none for the directory itself, and the mode that it gets. */
+    /**
+     * Each case is a path in the data directory (empty for the directory itself) and the permissions that the path
+     * gets.
+     */
     @Test
     void whatMayNotBeReadOrWrittenIsNamedAndNothingIsDamaged() throws Exception {
         NodeProcess node = new NodeProcess(
@@ -98,7 +101,7 @@ class StartFailureIT {
                     "snapshots/* -w-------")) {
                 int space = closed.indexOf(' ');
                 assertRefused(node, closed.substring(0, space), closed.substring(space + 1));
-                assertEquals(before, contents(node.data()), "changed by a start that could not be, with " + closed);
+                assertEquals(before, contents(node.data()), "files changed by a failed start, with " + closed);
             }
             node.start();
             ClusterProcesses.await("a leader", () -> "v".equals(node.ask("GET", "k")) ? node : null);
@@ -131,7 +134,7 @@ class StartFailureIT {
         }
     }
 
-    /** All files with their bytes, but for the two locks, which are written to find out who holds them. */
+    /** Returns the hashes of all files except the two lock files, which even a failed start writes. */
     private static Map<String, String> contents(Path directory) throws IOException {
         Map<String, String> contents = new TreeMap<>();
         try (Stream<Path> all = Files.walk(directory)) {
@@ -234,7 +237,7 @@ class StartFailureIT {
         }
     }
 
-    /** Starts a node that is to fail, and returns the one line that it prints. */
+    /** Starts a node that must fail with the given exit code, and returns its single line of error output. */
     private String refusal(int code, int port, String... options) throws Exception {
         try (NodeProcess node = new NodeProcess(folder.resolve("refused"), port, List.of("-l", "quiet"))) {
             return refusal(code, node, options);

@@ -13,7 +13,7 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Those who do not use the second engine do not carry it. */
+/** Tests that the clone's jars do not include the optional Ratis engine. */
 @Tag("ci")
 class WithoutRatisIT {
     @Test

@@ -7,7 +7,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
-/** A client that writes and reads without a pause, on one connection, while others misbehave. */
+/**
+ * A client that writes and reads continuously on one connection, to prove that misbehaving clients do not affect it.
+ */
 final class Bystander {
     private static final int KEYS = 1_000;
 
@@ -39,7 +41,10 @@ final class Bystander {
         }
     }
 
-    /** It was answered rightly so far, and in a round that began after this call, too. */
+    /**
+     * Asserts that all replies so far were correct, and that a round of SET and GET started after this call also
+     * succeeds.
+     */
     void assertServed() {
         long goal = rounds + 2;
         Awaitility.await()
@@ -47,13 +52,13 @@ final class Bystander {
                 .atMost(Duration.ofSeconds(30))
                 .until(() -> failure != null || rounds >= goal);
         if (failure != null) {
-            throw new AssertionError("another client is harmed after " + rounds + " rounds", failure);
+            throw new AssertionError("the well-behaved client failed after " + rounds + " rounds", failure);
         }
     }
 
     @Override
     public String toString() {
-        return "another client: " + rounds + " times SET and GET, the slowest in "
+        return "well-behaved client: " + rounds + " times SET and GET, the slowest in "
                 + TimeUnit.NANOSECONDS.toMillis(slowestNanos) + " ms";
     }
 

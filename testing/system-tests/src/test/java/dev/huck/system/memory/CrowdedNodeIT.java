@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Good commands, and far too many of them for the node's heap: it refuses some, lives on, and serves another client. */
+/**
+ * Sends more valid commands than fit into a node's heap: the node must refuse some, stay up, and keep serving a
+ * well-behaved client.
+ */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("ci")
 class CrowdedNodeIT {
@@ -62,7 +65,7 @@ class CrowdedNodeIT {
         }
         System.out.println(bystander);
         assertTrue(node.isAlive(), () -> "the node has ended");
-        assertFalse(node.complained().contains("\tat "), "a fault inside of the node: " + node.complained());
+        assertFalse(node.complained().contains("\tat "), "the node logged a stack trace: " + node.complained());
     }
 
     private long underWay() {
@@ -81,7 +84,8 @@ class CrowdedNodeIT {
                 client.write(ByteBuffer.wrap(
                         ("RAFTADDPEER 127.0.0.1:" + Ports.free() + "\r\n").getBytes(StandardCharsets.US_ASCII)));
             }
-            // Each by itself is read no more long before the heap is full; together they use up the budget.
+            // The node stops reading from a single client long before the heap is full; together the clients use up the
+            // budget.
             assertTrue(Flood.isReadNoMore(crowd.get(0), echo), "closed");
             long budget = Long.parseLong(node.info("memory").get("commands_under_way_limit"));
             assertTrue(budget <= 8L << 20, budget + " bytes of 64 MB, whatever the option says");
@@ -91,12 +95,12 @@ class CrowdedNodeIT {
             for (int i = 1; i < crowd.size(); i++) {
                 rest[i] = ByteBuffer.wrap(echo.repeat(5).getBytes(StandardCharsets.US_ASCII));
             }
-            // Longer if the node has not had the processor meanwhile.
+            // Sends for longer if the node has been starved of CPU.
             for (int round = 0; round < 300 || (round < 2_000 && underWay() <= budget / 2); round++) {
                 for (int i = 1; i < crowd.size(); i++) {
                     crowd.get(i).write(rest[i]);
                 }
-                Thread.sleep(5); // for the node to take it
+                Thread.sleep(5); // lets the node read the data
             }
             long all = underWay();
             assertTrue(all > budget / 2 && all <= budget + budget / 8, all + " bytes for all");
@@ -114,7 +118,7 @@ class CrowdedNodeIT {
                 client.close();
             }
         }
-        ClusterProcesses.await("everything given back", () -> underWay() == 0 ? node : null);
+        ClusterProcesses.await("all in-flight memory to be released", () -> underWay() == 0 ? node : null);
     }
 
     @Test
@@ -127,7 +131,7 @@ class CrowdedNodeIT {
             for (int i = 0; i < CROWD; i++) {
                 crowd.add(Flood.deaf(node.port()));
             }
-            // All of them in as few turns of the node as can be.
+            // Pauses the node, so that all requests arrive in as few event-loop iterations as possible.
             node.pause();
             for (SocketChannel client : crowd) {
                 client.write(ByteBuffer.wrap("GET huge\r\n".getBytes(StandardCharsets.US_ASCII)));
@@ -143,11 +147,11 @@ class CrowdedNodeIT {
             }
         }
         System.out.println(whole + " of " + CROWD + " clients got their whole reply");
-        assertTrue(whole > 0, "nobody got a reply");
+        assertTrue(whole > 0, "no client got a reply");
         assertEquals(huge, node.ask("GET", "huge"));
     }
 
-    /** Reads a reply to its end; false when the node closes before. */
+    /** Reads a reply to its end; returns false if the node closes the connection first. */
     private static boolean isWhole(SocketChannel client) throws IOException {
         client.configureBlocking(true);
         ByteBuffer some = ByteBuffer.allocate(1 << 20);

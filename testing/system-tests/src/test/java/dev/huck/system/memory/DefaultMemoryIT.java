@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** With the launcher's own flags, malformed input makes a node's memory grow by little. */
+/** Tests that malformed input adds little to the memory of a node that runs with the launcher's default JVM flags. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("ci")
 class DefaultMemoryIT {
@@ -28,7 +28,7 @@ class DefaultMemoryIT {
     @Test
     void malformedInputTakesLittleMemory(@TempDir Path folder) throws Exception {
         if (!ProcessMemory.isKnown()) {
-            Programs.note("this system does not tell what memory a process has");
+            Programs.note("this system does not report the memory of a process");
             assumeTrue(false);
         }
         try (NodeProcess node =
@@ -36,7 +36,7 @@ class DefaultMemoryIT {
             ClusterProcesses.await(
                     "a leader", () -> "Leader".equals(node.stats().get("state")) ? node : null);
             Bystander bystander = new Bystander(node.port());
-            // What is loaded and compiled for ordinary clients counts for nothing.
+            // Warms up, so that class loading and JIT compilation for ordinary clients do not count as growth.
             for (int i = 0; i < 1_000; i++) {
                 assertEquals("PONG", node.ask("PING"));
             }

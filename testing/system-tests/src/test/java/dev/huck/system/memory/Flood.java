@@ -9,13 +9,13 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-/** Clients that send as much as a node takes. */
+/** Clients that send as much data as a node accepts. */
 final class Flood {
     private static final long GIGABYTE = 1L << 30;
 
     private Flood() {}
 
-    /** What a node says to somebody who begins like this, and then sends as long as it can. */
+    /** Sends a prefix followed by up to a gigabyte of digits, and returns everything that the node replies. */
     static String answer(int port, String begin) throws Exception {
         try (Wire wire = new Wire(port)) {
             Thread sender = new Thread(() -> send(wire, begin), "flood");
@@ -34,11 +34,11 @@ final class Flood {
                 wire.say(piece);
             }
         } catch (IOException e) {
-            // Closed: what we wanted to see.
+            // The node closed the connection, as expected.
         }
     }
 
-    /** A client that reads nothing unless told, and has little room for what it has not read. */
+    /** Opens a non-blocking connection with a small receive buffer, for a client that does not read its replies. */
     static SocketChannel deaf(int port) throws IOException {
         SocketChannel client = SocketChannel.open();
         client.setOption(StandardSocketOptions.SO_RCVBUF, 4096);
@@ -47,7 +47,7 @@ final class Flood {
         return client;
     }
 
-    /** Sends a command again and again until no more is taken (true) or the connection is closed (false). */
+    /** Repeats a command until the node stops reading (returns true) or closes the connection (returns false). */
     static boolean isReadNoMore(SocketChannel client, String command) throws InterruptedException {
         int times = Math.max(1, (1 << 20) / command.length());
         ByteBuffer commands = ByteBuffer.wrap(command.repeat(times).getBytes(StandardCharsets.US_ASCII));
@@ -60,13 +60,13 @@ final class Flood {
                     taken += now;
                     takenAt = System.nanoTime();
                 } else {
-                    Thread.sleep(1); // the system's buffers are full
+                    Thread.sleep(1); // the socket buffers are full
                 }
                 if (!commands.hasRemaining()) {
                     commands.clear();
                 }
                 if (taken > GIGABYTE / 2) {
-                    throw new AssertionError("reads on and on");
+                    throw new AssertionError("the node never stops reading");
                 }
             }
             return true;

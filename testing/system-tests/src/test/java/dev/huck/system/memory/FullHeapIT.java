@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Nodes with little memory are filled until they take no more, or asked for more than fits. They stay up, serve what they have, and
- * start again with it.
+ * Tests that nodes with a small heap refuse writes and replies that do not fit, keep serving their data, and restart
+ * with that data.
  */
 @Timeout(120)
 @Tag("ci")
@@ -35,10 +35,13 @@ class FullHeapIT {
 
     private static final int SILENT_CLIENTS = 600;
     private static final int CLIENTS_THAT_NEVER_READ = 100;
-    /** Of each client that never reads: 6 MB of replies, all together ten times the heap. */
+    /**
+     * The number of requests per client that never reads: 6 MB of replies each, and ten times the heap for all clients
+     * together.
+     */
     private static final int UNREAD_REPLIES = 100;
 
-    /** Three nodes, for the tests that store little. */
+    /** Three nodes, shared by the tests that store little data. */
     @AutoClose
     private static ClusterProcesses cluster;
 
@@ -49,7 +52,7 @@ class FullHeapIT {
         cluster.grow(3);
     }
 
-    /** Writes until that is refused; says how many values are there then. */
+    /** Writes values until the node refuses one with OOM, and returns the number of the refused key. */
     private static int fill(NodeProcess node, int from) throws Exception {
         for (int i = from; i < 1_000; i++) {
             Object reply;
@@ -63,7 +66,7 @@ class FullHeapIT {
                 return i;
             }
         }
-        throw new AssertionError("200 MB fit into 64");
+        throw new AssertionError("a 64 MB heap accepted 200 MB of writes");
     }
 
     private static void awaitWrites(NodeProcess node) throws Exception {
@@ -147,7 +150,8 @@ class FullHeapIT {
         NodeProcess leader = cluster.awaitLeader();
         NodeProcess follower = cluster.others(leader).get(0);
         assertEquals("OK", follower.insist("SET", "value", VALUE));
-        // From a twentieth of the heap to twice its size, as a reply is copied several times on its way.
+        // The replies range from a twentieth of the heap to twice the heap, because a forwarded reply is copied several
+        // times.
         for (int count : new int[] {15, 50, 75, 150, 600}) {
             List<Object[]> transaction = new ArrayList<>();
             transaction.add(new Object[] {"MULTI"});
@@ -167,7 +171,7 @@ class FullHeapIT {
         List<Object> read = new ArrayList<>(List.of("MGET"));
         read.addAll(Collections.nCopies(50, "value"));
         try (Wire wire = new Wire("127.0.0.1", follower.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
-            wire.call("RAFT", "READ", "MEDIUM"); // Only the leader answers such a read.
+            wire.call("RAFT", "READ", "MEDIUM"); // Only the leader answers reads at this level.
             String reply = String.valueOf(wire.call(read.toArray()));
             assertTrue(reply.contains("MB that the leader passes to another node"), reply);
         }
@@ -175,7 +179,7 @@ class FullHeapIT {
         assertEquals(3, cluster.alive().size());
     }
 
-    /** {@code bin/huck-bench scenarios --only crowd} measures the same with thousands. */
+    /** {@code bin/huck-bench scenarios --only crowd} measures the same scenario with thousands of clients. */
     @Test
     @Timeout(600)
     void othersAreServedBesideClientsThatStopOrNeverRead() throws Exception {
@@ -213,7 +217,7 @@ class FullHeapIT {
 
     private static Socket say(int port, String text) throws IOException {
         Socket socket = new Socket();
-        // What the node has sent must not end in this side's buffers.
+        // A small receive buffer keeps the unread replies in the node.
         socket.setReceiveBufferSize(4 << 10);
         socket.connect(new InetSocketAddress("127.0.0.1", port));
         socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
@@ -226,6 +230,6 @@ class FullHeapIT {
                 return;
             }
         }
-        throw new AssertionError("200 MB fit into 64");
+        throw new AssertionError("a 64 MB heap accepted 200 MB of writes");
     }
 }

@@ -29,20 +29,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Whatever bytes clients send to a node, they get a clear error or are disconnected; its memory stays, and another client
- * is served all the time. One node for all tests: what one of them leaves behind counts against the next.
+ * Tests that malformed input gets a clear error or a disconnect, while the node's memory stays bounded and a
+ * well-behaved client is served throughout. The tests share one node, so memory leaked in one test counts against the
+ * next.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 @Tag("ci")
 class MalformedInputIT {
-    /** A heap of this size for everything: a node that kept what a client sends or announces would soon be out of it. */
+    /** A small heap, which a node would soon exhaust if it buffered everything that a client sends or announces. */
     private static final String SMALL_HEAP = "-Xmx80m -XX:+ExitOnOutOfMemoryError"
-            // All of it is there from the beginning: what grows is the rest.
+            // The whole heap is touched at start, so any growth is off-heap memory.
             + " -Xms80m -XX:+AlwaysPreTouch"
-            // Compilers of one kind, as those of the other take tens of megabytes whenever they like.
+            // Only the C1 compiler, because C2 allocates tens of megabytes at unpredictable times.
             + " -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr";
-    /** As befits that heap. */
+    /** Memory limits that fit the small heap. */
     private static final String[] LIMITS = {"--memory-budget", "16mb", "--max-output", "8mb"};
 
     private static final long HALF_SENT_MILLIS = 2_000;
@@ -67,11 +68,11 @@ class MalformedInputIT {
             memory = new ProcessMemory(node.pid());
             memoryBefore = memory.now();
         } else {
-            Programs.note("this system does not tell what memory a process has; only its heap is bounded");
+            Programs.note("this system does not report the memory of a process; only its heap is bounded");
         }
     }
 
-    /** What is loaded and compiled once counts for nothing. */
+    /** Warms up, so that one-time class loading and JIT compilation do not count as growth. */
     private void warmUp() throws Exception {
         for (int i = 0; i < 200; i++) {
             assertEquals("PONG", node.ask("PING"));
@@ -107,13 +108,13 @@ class MalformedInputIT {
                 memory.stop();
             }
             bystander.stop();
-            assertFalse(node.complained().contains("\tat "), "a fault inside of the node: " + node.complained());
+            assertFalse(node.complained().contains("\tat "), "the node logged a stack trace: " + node.complained());
         } finally {
             node.close();
         }
     }
 
-    // ---- lengths
+    // ---- invalid lengths
 
     @ParameterizedTest
     @CsvSource(
@@ -135,7 +136,7 @@ class MalformedInputIT {
     void isRefusedInRedisWords(String lines, String what) throws Exception {
         String input = lines.replace(',', '\n').replace("\n", "\r\n") + "\r\n";
         assertEquals(protocolError(what), answer(input));
-        assertEquals("+PONG\r\n" + protocolError(what), answer("PING\r\n" + input), "behind a good command");
+        assertEquals("+PONG\r\n" + protocolError(what), answer("PING\r\n" + input), "after a valid command");
     }
 
     @ParameterizedTest
@@ -146,7 +147,7 @@ class MalformedInputIT {
         }
     }
 
-    // ---- gigabytes
+    // ---- oversized input
 
     @Test
     void gigabyteOfALineIsNotTakenIn() throws Exception {
@@ -189,7 +190,7 @@ class MalformedInputIT {
         assertNull(node.ask("GET", "http"));
     }
 
-    /** What the HTTP service recognises gets its answer. */
+    /** Requests that the HTTP service recognises get an HTTP response. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -215,9 +216,12 @@ class MalformedInputIT {
                 answer("HELLO 3\r\n*2\r\n" + deep).replaceFirst("id\r\n:\\d+", "id\r\n:?"));
     }
 
-    // ---- too little
+    // ---- incomplete commands
 
-    /** At a node of its own: with so little patience, the crowd below would leave while it is still coming. */
+    /**
+     * Uses a separate node: with this short timeout, the next test's first clients would be disconnected before its
+     * last clients connect.
+     */
     @Test
     void halfACommandIsNotWaitedForTooLong(@TempDir Path folder) throws Exception {
         List<Wire> halves = new ArrayList<>();
@@ -236,7 +240,7 @@ class MalformedInputIT {
                 long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
                 assertTrue(millis > HALF_SENT_MILLIS / 2, "closed after " + millis + " ms");
             }
-            assertEquals("PONG", silent.call("PING"), "who is merely silent stays");
+            assertEquals("PONG", silent.call("PING"), "an idle client stays connected");
         } finally {
             for (Wire wire : halves) {
                 wire.close();
@@ -256,22 +260,23 @@ class MalformedInputIT {
                 try {
                     wire.say(halves[i % halves.length]);
                 } catch (IOException e) {
-                    // Refused while it was sending.
+                    // The node refused the client while the client was still sending.
                 }
             }
-            assertEquals("PONG", node.ask("PING"), "there is room for one more");
-            ClusterProcesses.await("all with little in hand at once", () -> {
+            assertEquals("PONG", node.ask("PING"), "one more client is served");
+            ClusterProcesses.await("all clients with small commands to be connected", () -> {
                 long there = Long.parseLong(node.info("clients").getOrDefault("connected_clients", "0"));
                 return there > 2 * CROWD / halves.length ? node : null;
             });
             int refused = 0;
-            // The last ones leave first, so that the budget stays used up until the node has read from all.
+            // The last clients close first, so that the budget stays exhausted until the node has read from every
+            // client.
             for (int i = CROWD - 1; i >= 0; i--) {
                 String answer = crowd.get(i).end().rest();
                 assertTrue(answer.isEmpty() || answer.equals(BUSY), answer);
                 refused += answer.isEmpty() ? 0 : 1;
             }
-            // Of those with much in hand; not of the others, however many.
+            // Only clients with a large incomplete command are refused, however many clients have a small one.
             assertTrue(refused > CROWD / 10 && refused < CROWD / halves.length, "refused " + refused + " of " + CROWD);
         } finally {
             for (Wire wire : crowd) {
@@ -280,7 +285,7 @@ class MalformedInputIT {
         }
     }
 
-    // ---- replies that nobody reads
+    // ---- unread replies
 
     @ParameterizedTest
     @ValueSource(ints = {100, 100_000})
@@ -297,7 +302,7 @@ class MalformedInputIT {
             try {
                 wire.say(input);
             } catch (IOException e) {
-                // Refused while it was sending; why is still to be read.
+                // The node refused the client while it was sending; the error reply can still be read.
             }
             return wire.rest();
         }

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * Anonymous memory of a process: all that it has touched of its heap, buffers, stacks and compiled code, but not the files
- * that it maps. Looks a hundred times a second and remembers the most.
+ * Samples the anonymous resident memory of a process a hundred times a second, and records the peak. This covers heap,
+ * buffers, stacks and compiled code, but not mapped files.
  */
 final class ProcessMemory {
     private static final long INTERVAL_MILLIS = 10;
@@ -17,7 +17,7 @@ final class ProcessMemory {
     private volatile long most;
     private volatile boolean stopped;
 
-    /** Whether this system tells. */
+    /** Whether this system reports the memory of processes in {@code /proc}. */
     static boolean isKnown() {
         return Files.exists(Path.of("/proc/self/status"));
     }
@@ -28,17 +28,17 @@ final class ProcessMemory {
         thread.start();
     }
 
-    /** Bytes at this moment. */
+    /** Returns the current anonymous resident memory, in bytes. */
     long now() throws IOException {
         try (Stream<String> lines = Files.lines(status)) {
             return lines.filter(line -> line.startsWith("RssAnon:"))
                     .map(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
                     .findFirst()
-                    .orElseThrow(() -> new IOException(status + " does not tell"));
+                    .orElseThrow(() -> new IOException(status + " has no RssAnon line"));
         }
     }
 
-    /** The most bytes that were seen. */
+    /** Returns the highest sampled memory, in bytes. */
     long most() throws IOException {
         most = Math.max(most, now());
         return most;
@@ -51,7 +51,7 @@ final class ProcessMemory {
                 Thread.sleep(INTERVAL_MILLIS);
             }
         } catch (IOException | InterruptedException e) {
-            // The process is gone, and whoever asks for the most now is told so.
+            // The process has exited; a later request for the peak throws an IOException.
         }
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes whose log is on Chronicle Queue, as the launcher starts them. */
+/** Tests nodes that are started through the launcher with Chronicle Queue as their log store. */
 @Tag("long")
 class ChronicleIT {
     private static final int KEYS = 3_000;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Logs are damaged while their nodes are down. These start all the same, and nothing is lost. */
+/** Tests that nodes whose logs were damaged while they were down still start, and that the cluster loses no data. */
 @Tag("ci")
 class DamagedLogIT {
     private static final String MARK = "a value that is found again in a file";
@@ -35,7 +35,7 @@ class DamagedLogIT {
     @TempDir
     Path folder;
 
-    /** What happens to the file with the end of a log, so that nobody can say any more where it ended. */
+    /** Ways to damage the last file of a log so that the end of the log is unknown. */
     enum Damage {
         SEGMENT_CUT_OFF("segment", true, "data that had been synced is missing"),
         SEGMENT_MISSING("segment", false, "is missing"),
@@ -52,14 +52,14 @@ class DamagedLogIT {
             this.told = told;
         }
 
-        /** Returns the file. */
+        /** Damages the last file of the log, and returns its path. */
         Path happenTo(Path log) throws IOException {
             Path last = files(log).stream()
                     .max(Comparator.comparing(Damage::number))
                     .orElseThrow();
             if (leavesFile) {
                 try (RandomAccessFile file = new RandomAccessFile(last.toFile(), "rw")) {
-                    file.setLength(8192); // of LMDB the first two pages, and nothing that they lead to
+                    file.setLength(8192); // keeps LMDB's two meta pages, but none of the pages that they point to
                 }
             } else {
                 Files.delete(last);
@@ -72,7 +72,7 @@ class DamagedLogIT {
         }
     }
 
-    /** Those with entries. */
+    /** Returns the files that contain log entries. */
     private static List<Path> files(Path log) throws IOException {
         try (Stream<Path> files = Files.walk(log)) {
             return files.filter(file -> file.toString().matches(".*(\\.log1|data\\.mdb|\\.cq4)"))
@@ -80,7 +80,10 @@ class DamagedLogIT {
         }
     }
 
-    /** In every file and place: LMDB leaves old copies of pages in its file, which nobody reads. */
+    /**
+     * Flips a bit in every occurrence of the value, because LMDB's file also holds old copies of pages that are never
+     * read.
+     */
     private static void flip(Path log, String value) throws IOException {
         int found = 0;
         try (Stream<Path> files = Files.walk(log)) {
@@ -139,9 +142,10 @@ class DamagedLogIT {
                 ClusterProcesses.awaitRecovered(node);
                 String told = node.complained();
                 assertTrue(told.contains("1 entries are lost here"), told);
-                // It is deleted after the repair has ended.
+                // The salvaged tail is deleted after the repair has finished.
                 ClusterProcesses.await(
-                        "the remnant to go", () -> Files.exists(node.data().resolve("remnant")) ? null : node);
+                        "the salvaged tail to be deleted",
+                        () -> Files.exists(node.data().resolve("remnant")) ? null : node);
                 assertFalse(Files.exists(node.data().resolve("log.bad")));
             }
         }
@@ -163,7 +167,7 @@ class DamagedLogIT {
         recoversFromReadErrors(backend);
     }
 
-    /** All but the beginning of the log's file is on sectors that can't be read. */
+    /** Simulates bad sectors: all reads of the log files fail, except the first two. */
     private void recoversFromReadErrors(String backend) throws Exception {
         if (!Programs.exists("strace")) {
             Programs.skip("strace is not on the path");
@@ -172,7 +176,7 @@ class DamagedLogIT {
             NodeProcess leader = cluster.awaitLeader();
             Checks.fill(leader, "before:", KEYS);
             if (backend.equals("segment")) {
-                Checks.fill(leader, "more:", KEYS); // Far more than the two reads that succeed.
+                Checks.fill(leader, "more:", KEYS); // Makes the log far longer than the two reads that succeed.
             }
             cluster.awaitCaughtUp();
             NodeProcess damaged = cluster.others(leader).get(0);
@@ -225,7 +229,7 @@ class DamagedLogIT {
             Path file = damage.happenTo(damaged.data().resolve("log"));
             Checks.fill(leader, "meanwhile:", KEYS);
 
-            // As after a power failure: else a log of segments still knows where it ended.
+            // Simulates a reboot, because otherwise the segment log still knows where it ended.
             damaged.through(List.of("env", "HUCK_BOOT_ID=another")).start();
             ClusterProcesses.awaitRecovered(damaged);
             cluster.awaitCaughtUp();
@@ -237,7 +241,8 @@ class DamagedLogIT {
                 assertTrue(Files.exists(damaged.data().resolve("log.bad").resolve(file.getFileName())));
             }
 
-            // It is a voter like any other again: without it there would be no leader now.
+            // The recovered node is a full voter again: after another node is killed, no leader can be elected without
+            // its vote.
             NodeProcess gone = cluster.awaitLeader();
             if (gone == damaged) {
                 gone = cluster.others(damaged).get(0);
@@ -248,7 +253,7 @@ class DamagedLogIT {
             Checks.holds(next, "before:", KEYS);
             Checks.holds(next, "meanwhile:", KEYS);
 
-            // And it starts as ever from what it has got.
+            // The recovered node restarts normally from its repaired log.
             assertEquals(0, damaged.terminate(), damaged.complained());
             damaged.start();
             cluster.awaitLeader();

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A disk that is full ends the node, clearly, and costs nothing that was acknowledged. */
+/** Tests that a node with a full disk exits with a clear message and loses no acknowledged write. */
 @Tag("ci")
 class DiskFullIT {
     private static final String VALUE = "v".repeat(32 * 1024);
-    /** Many times what the small disk holds. */
+    /** The maximum number of writes; many times the capacity of the small disk. */
     private static final int WRITES = 10_000;
 
     @TempDir
@@ -58,7 +58,7 @@ class DiskFullIT {
         } finally {
             assertEquals(0, run("umount", disk.toString()));
         }
-        assertTrue(acknowledged > 50, "only " + acknowledged + " writes: the test says little");
+        assertTrue(acknowledged > 50, "only " + acknowledged + " writes: too few for a meaningful test");
         try (NodeProcess node = new NodeProcess(folder.resolve("again"), Ports.free(), List.of())) {
             node.start("-d", larger.toString());
             ClusterProcesses.await(
@@ -70,7 +70,7 @@ class DiskFullIT {
         }
     }
 
-    /** Returns how many keys, from the first on, were acknowledged. */
+    /** Writes numbered keys until the node fails, and returns how many writes were acknowledged. */
     private static int writeUntilItEnds(NodeProcess node) throws Exception {
         ClusterProcesses.await("a leader", () -> "Leader".equals(node.stats().get("state")) ? node : null);
         int acknowledged = 0;
@@ -79,7 +79,7 @@ class DiskFullIT {
                 acknowledged++;
             }
         } catch (IOException e) {
-            return acknowledged; // closed before the answer: its outcome is not known
+            return acknowledged; // the connection closed before the reply, so the last write's outcome is unknown
         }
         assertTrue(acknowledged < WRITES, "the disk is never full");
         return acknowledged;
@@ -88,7 +88,7 @@ class DiskFullIT {
     private static void assertOneClearLine(NodeProcess node) throws IOException {
         String complained = node.complained();
         List<String> lines = node.complaints();
-        assertEquals(2, lines.size(), complained); // that of the log, and that of the process
+        assertEquals(2, lines.size(), complained); // one log line and the process's exit message
         assertTrue(lines.get(0).contains("this node stops: "), complained);
         assertTrue(lines.get(1).matches("clone: stopped: .*disk full: .*/disk/data/.* failed: .*"), complained);
     }

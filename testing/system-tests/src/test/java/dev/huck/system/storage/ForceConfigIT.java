@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes can't go on, and one of them becomes a cluster of its own by {@code bin/huck-log}. */
+/**
+ * Tests {@code bin/huck-log force-config}, which turns one node of a stuck three-node cluster into a new single-node
+ * cluster.
+ */
 @Tag("ci")
 class ForceConfigIT {
     private static final Path PROGRAM = Home.bin("huck-log");
@@ -33,7 +36,7 @@ class ForceConfigIT {
     @TempDir
     Path folder;
 
-    /** Runs the program as a user does, and returns what it printed. */
+    /** Runs huck-log as a user would, asserts its exit code, and returns its output. */
     private static String run(int code, String typed, Object... arguments) throws Exception {
         List<String> command = new ArrayList<>(List.of(PROGRAM.toString()));
         Stream.of(arguments).map(Object::toString).forEach(command::add);
@@ -88,9 +91,10 @@ class ForceConfigIT {
             cluster.add();
             cluster.add();
             cluster.awaitVoters(3);
-            cluster.awaitSettled(); // Until then there is no quorum without the survivor.
+            cluster.awaitSettled(); // Until then, a quorum needs the survivor.
 
-            // With all its claims to the old cluster, of which it still knows this address.
+            // The old member restarts with the old cluster's configuration, which still contains the survivor's
+            // address.
             comesBack.start();
             ClusterProcesses.await(
                     "a refusal",
@@ -109,8 +113,8 @@ class ForceConfigIT {
     @Test
     @Tag("long")
     void aScriptThatHoldsUpEveryNodeIsDroppedAndNothingAcknowledgedIsLost() throws Exception {
-        // Lua hashes a number by the sum of its two halves, so these all collide, and each step takes longer than the
-        // last.
+        // Lua hashes a number by the sum of its two halves, so all these table keys collide, and each insertion is
+        // slower than the last.
         String script = "redis.call('SET', 'half', 'done') local all = {}"
                 + " for i = 1, 1e6 do all[2 ^ 52 + i * (2 ^ 32 - 1)] = true end";
         try (ClusterProcesses cluster = ClusterProcesses.steady(folder).grow(3)) {

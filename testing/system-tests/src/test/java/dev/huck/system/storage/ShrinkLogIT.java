@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two snapshots cover the log, and RAFTSHRINKLOG gives back the space that it took. */
+/** Tests that RAFTSHRINKLOG frees the disk space of log entries that two snapshots cover. */
 @Tag("ci")
 class ShrinkLogIT {
     private static final int KEYS = 20;
@@ -35,7 +35,7 @@ class ShrinkLogIT {
 
     private static void check(String backend, Path folder) throws Exception {
         List<String> options = List.of("--backend", backend, "--log-tail", "0");
-        // Segments can only be deleted as a whole.
+        // Uses small segments, because only whole segments can be deleted.
         String smallFiles =
                 NodeProcess.QUICK_JVM + " -Dhuck.log.chronicle.segment-bytes=1000000 -Dhuck.log.segment.bytes=100000";
         try (NodeProcess node = new NodeProcess(folder, Ports.free(), options)) {
@@ -62,7 +62,10 @@ class ShrinkLogIT {
         }
     }
 
-    /** Files of both stores have holes, and are as long as they may once be. */
+    /**
+     * Measures allocated blocks with du, because the files of LMDB and Chronicle are sparse and have their maximum
+     * length.
+     */
     private static long space(Path folder) throws Exception {
         Process du = new ProcessBuilder("du", "-s", "--block-size=1", folder.toString()).start();
         String said = new String(du.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
