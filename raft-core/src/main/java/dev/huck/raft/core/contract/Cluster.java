@@ -7,84 +7,77 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** The node and its cluster, as seen by administrative commands and the program. Thread-safe; never blocks. */
+/**
+ * The administrative operations and status of a node and its cluster, used by admin commands and by the embedding
+ * application. Thread-safe; never blocks.
+ */
 public interface Cluster {
-    /** The error for an unknown member. */
+    /** The error message for an id or address that belongs to no member. */
     String UNKNOWN_PEER = "peer is unknown";
 
     /**
-     * As {@link dev.huck.raft.api.Node#changeMembers}.
+     * Changes the cluster's membership; see {@link dev.huck.raft.api.Node#changeMembers}.
      *
-     * @param change what to change
-     * @return completed when it is committed
+     * @return a future that completes when the change is committed
      */
     CompletionStage<Void> changeMembers(MembershipChange change);
 
     /**
-     * As {@link dev.huck.raft.api.Node#transferLeadership(String)}.
+     * Transfers leadership to another voter; see {@link dev.huck.raft.api.Node#transferLeadership(String)}.
      *
-     * @param idOrAddress the voter that is to lead; empty for the most up-to-date one
-     * @return completed when it leads
+     * @param idOrAddress the voter that should become leader; empty for the most up-to-date voter
+     * @return a future that completes when that voter is the leader
      */
     CompletionStage<Void> transferLeadership(String idOrAddress);
 
     /**
-     * As {@link dev.huck.raft.api.Node#snapshot}.
+     * Takes a snapshot of the state machine; see {@link dev.huck.raft.api.Node#snapshot}.
      *
-     * @return completed when it is durable
+     * @return a future that completes when the snapshot is durable
      */
     CompletionStage<Long> snapshot();
 
     /**
-     * As {@link dev.huck.raft.api.Node#shrinkLog}.
+     * Compacts the log; see {@link dev.huck.raft.api.Node#shrinkLog}.
      *
-     * @return completed when done
+     * @return a future that completes when the log is compacted
      */
     CompletionStage<Void> shrinkLog();
 
-    /** @return the node's current status */
+    /** Returns the node's current status. */
     NodeStatus status();
 
     /**
-     * Whether this node leads and has not heard from a member for the longest election timeout. Thread-safe.
+     * Whether this node is the leader and has not heard from the member for the maximum election timeout. Thread-safe.
      *
-     * @param member store id
+     * @param member the member's store id
      */
     boolean isSilent(long member);
 
-    /**
-     * Whether this node was told to stop. It still serves its clients until they have gone.
-     *
-     * @return false by default
-     */
+    /** Whether this node was asked to shut down. A stopping node serves its clients until they have disconnected. */
     default boolean isStopping() {
         return false;
     }
 
     /**
-     * Which nodes this one waits for before there can be a cluster.
+     * Describes the nodes that this node is waiting for before it can bootstrap a cluster.
      *
-     * @return a text for operators; empty by default, and if it is not waiting
+     * @return a text for operators; empty if this node is not waiting for other nodes
      */
     default String awaits() {
         return "";
     }
 
-    /** @return as {@link dev.huck.raft.api.Node#metrics} */
+    /** Returns the node's counters; see {@link dev.huck.raft.api.Node#metrics}. */
     Map<String, Long> metrics();
 
-    /** @return the node's metrics, sorted by name, for {@code RAFTSTATS} */
+    /** Returns the node's metrics, sorted by name, for {@code RAFTSTATS}. */
     Map<String, String> stats();
 
-    /** @return address and self-reported state of every member, sorted by address, for {@code RAFTPEERS} */
+    /** Returns the address and self-reported state of every member, sorted by address, for {@code RAFTPEERS}. */
     CompletionStage<List<Map.Entry<String, String>>> peers();
 
-    /**
-     * Returns a role in Finn's spelling.
-     *
-     * @param role the role
-     * @return its name
-     */
+    /** Returns the name of a Raft role as the Go library Finn spells it in replies. */
     static String nameOf(Role role) {
         return switch (role) {
             case FOLLOWER -> "Follower";

@@ -1,11 +1,14 @@
 package dev.huck.raft.core.contract;
 
-/** What checks look at of one client's connection, between two events of its node. */
+/**
+ * Exposes the memory accounting of one client connection to invariant checks, which read it between two events of the
+ * node.
+ */
 public interface ConnectionView {
 
-    /** @return bytes that its commands and their recorded replies hold, as they are counted */
+    /** Returns the bytes held by the connection's commands and buffered replies, according to the running counter. */
     long heldBytes();
 
-    /** @return the same, counted anew from what waits */
+    /** Returns the same number as {@link #heldBytes}, recomputed from the pending operations. */
     long heldBytesAnew();
 }

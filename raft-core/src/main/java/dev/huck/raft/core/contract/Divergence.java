@@ -3,12 +3,12 @@ package dev.huck.raft.core.contract;
 import java.util.Set;
 
 /**
- * Machines whose states have diverged.
+ * Describes a detected difference between the state machines of this node and other members.
  *
- * @param index the first entry at which the digests are known to differ
- * @param exact whether it is the very first one
- * @param alone the store whose digest differs from that of a majority of the voters; 0 if there is none, or it is
- *     unknown
- * @param others the stores whose digests differ from this node's
+ * @param index the first log index at which the state digests are known to differ
+ * @param exact whether the digests are known to be equal at the preceding index
+ * @param alone the store id of the single member whose digest differs from a majority of the voters; 0 if no such
+ *     member is known
+ * @param others the store ids of the members whose digests differ from this node's digest
  */
 public record Divergence(long index, boolean exact, long alone, Set<Long> others) {}

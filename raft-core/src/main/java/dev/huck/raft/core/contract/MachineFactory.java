@@ -1,16 +1,16 @@
 package dev.huck.raft.core.contract;
 
-/** Creates the machine and what serves its clients, given a replicator. */
+/** Creates the state machine and the client-facing server on top of a given replicator. */
 @FunctionalInterface
 public interface MachineFactory {
 
     /**
-     * Restores the machine from its newest snapshot.
+     * Creates the state machine and restores it from its newest snapshot.
      *
-     * @param replicator takes its clients' commands; not to be called before {@link ReplicatedMachine#start}
-     * @param cluster for the administrative commands
-     * @param mail sends messages to other members' machines
-     * @return the machine and its clients
+     * @param replicator receives the clients' commands; must not be called before {@link ReplicatedMachine#start}
+     * @param cluster carries out the administrative commands
+     * @param mail sends state digests to the other members
+     * @return the interface through which the replicator drives the state machine
      */
     ReplicatedMachine open(Replicator replicator, Cluster cluster, Mail mail);
 }

@@ -3,27 +3,26 @@ package dev.huck.raft.core.contract;
 import dev.huck.raft.core.message.Comparison;
 import org.jspecify.annotations.Nullable;
 
-/** Messages by which members compare their machines, outside of the log. Delivery is not guaranteed. */
+/** Sends the messages with which members compare their state digests. These messages bypass the log and may be lost. */
 public interface Mail {
 
-    /** @return this node's store id */
+    /** Returns this node's store id. */
     long self();
 
     /**
-     * Returns a member's address.
+     * Returns the address of a member.
      *
-     * @param member store id
-     * @return host:port; null if unknown
+     * @param member the member's store id
+     * @return host:port; null if the address is unknown
      */
     @Nullable
     String addressOf(long member);
 
     /**
-     * Sends a message.
+     * Sends a digest message to another node.
      *
-     * @param address host:port
-     * @param member store id; 0 for whichever node is there
-     * @param message the message
+     * @param address the recipient's host:port
+     * @param member the recipient's store id; 0 for whichever node listens at the address
      */
     void send(String address, long member, Comparison message);
 }

@@ -4,7 +4,8 @@ import dev.huck.raft.core.message.Comparison;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For an engine without messages beside the log: its members don't compare their machines.
+ * A digest channel that drops all messages, for an engine that can send nothing but log entries. Such an engine does
+ * not detect divergence.
  *
  * @param self this node's store id
  */

@@ -5,36 +5,41 @@ import dev.huck.raft.api.ReadOptions;
 import dev.huck.raft.core.entry.Origin;
 import org.jspecify.annotations.Nullable;
 
-/** A client connected to another node, as the leader sees it. Not thread-safe. */
+/**
+ * The leader's handler for a client that is connected to a follower, which forwards the client's commands. Not
+ * thread-safe.
+ */
 public interface RemoteClient {
 
     /**
-     * Takes a read.
+     * Submits a forwarded read.
      *
-     * @param command the command
-     * @param reading consistency and bounds
+     * @param reading the read's consistency level and staleness bounds
      */
     void submit(Command command, ReadOptions reading);
 
     /**
-     * Takes a command that is written to the log. The machine was asked about it on the client's node, which alone knows who that
-     * is; it is not asked again.
+     * Submits a forwarded write. The state machine has already routed the command on the follower, the only node that
+     * knows the client, so the leader does not route the command again.
      *
-     * @param command the command, as it is to be written
-     * @param origin by which the client's node recognizes it in the log; null for none
+     * @param command the command, exactly as it should be written to the log
+     * @param origin the tag by which the follower recognizes the write in the log; null for no tag
      * @param rank see {@link Request#rank}
      */
     void submitRouted(Command command, @Nullable Origin origin, long rank);
 
-    /** Ends the batch. */
+    /** Ends the current batch of commands and passes the batch on for execution. */
     void flush();
 
-    /** The client has left. Its commands that wait end, those that are in the log take effect. */
+    /**
+     * Reports that the client has disconnected. Its blocked commands are cancelled; its writes that are already in the
+     * log still take effect.
+     */
     void closed();
 
-    /** @return whether no command is in progress */
+    /** Whether the client has no command in progress. */
     boolean isIdle();
 
-    /** @return the highest index that replies have reflected. Thread-safe */
+    /** Returns the highest log index that a reply to this client has reflected. Thread-safe. */
     long highestIndexShown();
 }

@@ -2,13 +2,14 @@ package dev.huck.raft.core.contract;
 
 import dev.huck.raft.api.spi.ClientConnection;
 
-/** The connection of a client of another node, as the leader sees it. */
+/** The connection through which the leader replies to a client that is connected to a follower. */
 public interface RemoteConnection extends ClientConnection {
 
     /**
-     * The oldest command without a reply waits for others, and may do so for long. May be called again.
+     * Notifies the follower that the client's oldest unanswered command is blocked, possibly for a long time. May be
+     * called repeatedly.
      *
-     * @param command its place in the log, in one number
+     * @param command the blocked command's log index and ordinal, packed into one number
      */
     void waits(long command);
 }

@@ -8,160 +8,172 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The machine and its clients, as the {@link Replicator} sees them. Methods hand work over and return. Any thread may
- * call, but calls whose order matters must come from one thread.
+ * The interface through which the {@link Replicator} drives the state machine and answers its clients. The methods
+ * queue work and return at once. Any thread may call them, but calls whose order matters must come from the same
+ * thread.
  */
 public interface ReplicatedMachine {
 
     /**
-     * Starts; from now on it may call the replicator.
+     * Starts the state machine thread, which may call the replicator from this point on.
      *
-     * @param logged the last entry that this node had before; those up to there are no news
+     * @param logged the last index in this node's log at startup; entries up to this index are replayed without
+     *     publishing their messages
      */
     void start(long logged);
 
     /**
-     * Applies committed entries; answered by {@link Replicator#applied}. Skips entries that are already applied, and
-     * after a failure everything until the entries are sent again.
+     * Applies committed entries, and reports progress through {@link Replicator#applied}. Entries that are already
+     * applied are skipped. After a state machine failure, all entries are skipped until the replicator sends them
+     * again.
      *
-     * @param entries in order
-     * @param requests for each entry, by ordinal, the requests of this node's clients; null for none. A request is
-     *     included as long as its connection may still hold it, even if it has failed meanwhile
+     * @param entries the committed entries, in log order
+     * @param requests for each entry, the requests of this node's clients, indexed by ordinal; null if the entry has no
+     *     such request. A request is included as long as its connection may still hold it, even if the request has
+     *     failed meanwhile
      */
     void apply(List<LogEntry> entries, List<? extends Request @Nullable []> requests);
 
     /**
-     * Lets reads run once the machine has applied an index.
+     * Allows reads to run once the state machine has applied the read index.
      *
-     * @param reads admitted by the leader, in the order of submission
+     * @param reads the reads that the leader has confirmed, in the order of submission
      * @param index the read index
-     * @param term the term in which they were admitted under a lease, which is rechecked after the read; 0 if a quorum
-     *     confirmed them
+     * @param term the term of the leader lease that admitted the reads, which is checked again after each read; 0 if a
+     *     quorum confirmed the reads
      */
     void readReady(List<? extends Request> reads, long index, long term);
 
     /**
-     * Reports, for reads with a bound on staleness, that everything committed at a given time is covered by an index.
+     * Reports that all entries committed at a given time are at or below an index. Reads with a staleness bound use
+     * this information.
      *
      * @param index the read index
-     * @param at when it was requested, on this node's monotonic clock
+     * @param at the time at which the read index was requested, on this node's monotonic clock
      */
     void upToDate(long index, long at);
 
     /**
-     * Answers requests with an error, each in its turn. Skips those that were answered meanwhile.
+     * Fails requests with an error reply, keeping the reply order of each connection. Requests that are already
+     * answered are skipped.
      *
-     * @param requests of any connections
-     * @param error starts with a code word; {@code TRY host:port} if another node leads, which clients are told in the words
-     *     that {@code --redirect} has set
+     * @param requests the requests, which may belong to different connections
+     * @param error an error reply that starts with its code. {@code TRY host:port} means that another node is the
+     *     leader, and is translated into the form that {@code --redirect} selects
      */
     void fail(List<? extends Request> requests, String error);
 
     /**
-     * Returns requests that no leader has accepted, because leadership is changing. They are submitted again once there
-     * is one, or refused after a while.
+     * Returns requests to the server because no leader accepted them during a leader change. The server submits them
+     * again when a leader is known, or fails them after a timeout.
      *
-     * @param requests of any connections, in each one's order; {@link Request#willReturn} was called for each
+     * @param requests the requests of any connections, in the order of each connection; {@link Request#willReturn} was
+     *     called for each request
      */
     void giveBack(List<? extends Request> requests);
 
     /**
-     * Takes over requests that were sent to the leader of an earlier term, and have no answer. Writes among them may be in the log,
-     * where this side recognizes them. The first applied entry of a later term settles that: what did not come before it never
-     * will, and is given back.
+     * Hands over requests that were forwarded to the leader of an earlier term and never answered. The writes among
+     * them may be in the log, where the server recognizes them by their origin. A write that has not appeared before
+     * the first applied entry of a later term will never be committed, and is submitted again.
      *
-     * @param requests of any connections, in each one's order; {@link Request#willReturn} was called for each, and all writes
-     *     have an {@linkplain Request#origin origin}
-     * @param term the only one in which they can have been written
+     * @param requests the requests of any connections, in the order of each connection; {@link Request#willReturn} was
+     *     called for each request, and all writes have an {@linkplain Request#origin origin}
+     * @param term the only term in which the writes can have been appended to the log
      */
     void unanswered(List<? extends Request> requests, long term);
 
     /**
-     * Another node leads, or none.
+     * Reports that the leader has changed.
      *
-     * @param leader its address; null for none
+     * @param leader the new leader's address; null if no leader is known
      */
     void leads(@Nullable String leader);
 
     /**
-     * Passes on the leader's reply to a forwarded command.
+     * Passes the leader's reply to a forwarded command on to the client.
      *
-     * @param request the command's
+     * @param request the forwarded request
      * @param index the log index that the reply reflects
-     * @param reply as recorded by the leader's node
+     * @param reply the reply, as encoded by the leader
      */
     void relayed(Request request, long index, byte[] reply);
 
     /**
-     * Takes a snapshot of the current state; answered by {@link Replicator#snapshotSaved} or {@code snapshotAbandoned}.
+     * Takes a snapshot of the current state. The result is reported through {@link Replicator#snapshotSaved} or
+     * {@link Replicator#snapshotAbandoned}.
      */
     void capture();
 
     /**
-     * Restarts from the newest snapshot, which a leader sent.
+     * Restores the state machine from the newest snapshot, which a leader has sent.
      *
-     * @param position what it covers
+     * @param position the last entry that the snapshot covers
      */
     void restore(LogPosition position);
 
     /**
-     * Reports that this node's machine differs from all others. Nothing is applied to it or read from it any more. It
-     * is rebuilt from a snapshot before the entry, unless that was tried already or no such snapshot exists.
+     * Reports that this node's state differs from the state of all other members. The state machine stops applying
+     * entries and serving reads. It is rebuilt from a snapshot taken before the diverging entry, unless a rebuild was
+     * already tried or no such snapshot exists.
      *
-     * @param index the first entry at which it differs
-     * @param base the log starts after this entry
-     * @param again whether a rebuilt machine differed again
+     * @param index the first log index at which the state differs
+     * @param base the index after which this node's log starts
+     * @param again whether the state has diverged again after a rebuild
      */
     void standsAlone(long index, long base, boolean again);
 
-    /** @return the last applied index */
+    /** Returns the index of the last applied entry. */
     long appliedIndex();
 
     /**
-     * Logs a command that does not end, with advice that holds for Huck's own engine. Call it about once a second, always
-     * from the same stage.
+     * Logs an error if a committed command has been running for too long, with recovery advice for Huck's own engine.
+     * Call this method about once a second, always from the same thread.
      *
-     * @param now the monotonic time
+     * @param now the monotonic time in nanoseconds
      */
     void watch(long now);
 
-    /** @return the error for clients while the machine is being rebuilt; else null */
+    /** Returns the error reply for clients while the state machine is out of service; null while it is in service. */
     @Nullable
     String suspect();
 
-    /** @return the command versions that the machine supports */
+    /** Returns the range of command versions that the state machine supports. */
     VersionRange versions();
 
     /**
-     * Receives another member's message about its machine.
+     * Receives a state digest message from another member.
      *
-     * @param message the message
-     * @param sender host:port
+     * @param sender the sender's host:port
      */
     void compare(Comparison message, String sender);
 
     /**
-     * Connects a client of another node, which forwards its commands to this one.
+     * Opens a handler for a follower's client, whose commands the follower forwards to this node.
      *
-     * @param connection takes the replies
-     * @param term the only term in which its commands may be executed
-     * @return takes the commands
+     * @param connection receives the replies
+     * @param term the only term in which the client's commands may be executed
+     * @return the handler that receives the forwarded commands
      */
     RemoteClient connect(RemoteConnection connection, long term);
 
-    /** @return whether it has yet to confirm replies that clients got; a node that stops waits for that */
+    /**
+     * Whether delivery acknowledgements for sent replies still have to be written to the log. A stopping node waits for
+     * these writes.
+     */
     boolean owesReceipts();
 
     /**
-     * Closes after the work handed over so far. Commands without an answer by then get none.
+     * Closes the state machine thread after the work queued so far. Commands that are unanswered at that point get no
+     * reply.
      *
-     * @param after runs last
+     * @param after runs after the thread is closed
      */
     void close(Runnable after);
 
     /**
-     * Releases everything that waits in this process, once all else is closed or hangs. A command that is being run may
-     * never end.
+     * Closes the snapshot thread and fails the pending commands of in-process clients. Called last, even if the state
+     * machine thread hangs in a command that never ends.
      */
     void end();
 }

@@ -3,134 +3,145 @@ package dev.huck.raft.core.contract;
 import dev.huck.raft.api.spi.LogPosition;
 import java.util.List;
 
-/** Replicates clients' commands, as seen by what serves the clients. Thread-safe; never blocks. */
+/**
+ * The interface through which the server hands client commands to the replication engine. Thread-safe; never blocks.
+ */
 public interface Replicator {
 
     /**
-     * Takes a connection's writes, and its reads that need the leader.
+     * Submits a connection's writes, and its reads that need the leader's confirmation.
      *
-     * @param requests in the connection's order, never modified afterwards; each is answered through the {@link
-     *     ReplicatedMachine}
+     * @param requests the requests in the order of their connection; the list is not modified afterwards. Each request
+     *     is answered through the {@link ReplicatedMachine}
      */
     void submit(List<? extends Request> requests);
 
     /**
-     * The client of a forwarded command has left. If the command waits for others, it ends. Only an engine that
-     * {@link #forwards} has to do something.
+     * Reports that the client of a forwarded command has disconnected, so that the leader cancels the command if it is
+     * blocked. Only an engine that {@link #forwards} commands has to implement this method.
      *
-     * @param request one that may wait
+     * @param request a blocking command
      */
     default void abandoned(Request request) {}
 
     /**
-     * Whether the leader's lease of a term still holds.
+     * Whether this node's leader lease for the given term is still valid.
      *
      * @param term the term in which a read was admitted
-     * @return true if this node has led without interruption since then and its lease has not expired
+     * @return true if this node has been the leader without interruption since that term began and its lease has not
+     *     expired
      */
     boolean leaseValid(long term);
 
-    /** @return whether this node leads, as far as it knows */
+    /** Whether this node believes that it is the leader. */
     boolean leads();
 
     /**
-     * Whether every command that waits for others came through a connection to this node, of a client or of another node. That holds
-     * for a leader to which the others forward, but not if each node proposes for itself.
+     * Whether every blocked command in the cluster arrived through a connection to this node, either directly or
+     * forwarded. This is true for a leader to which followers forward, but not for an engine in which each node
+     * proposes its own writes.
      *
-     * @param term that of the last entry that was applied
-     * @return true only if this node leads in that term
+     * @param term the term of the last applied entry
+     * @return true only if this node is the leader in that term
      */
     default boolean answersAllWaiting(long term) {
         return false;
     }
 
-    /** @return whether this node will see how the writes end that it has proposed itself and that wait for others */
+    /** Whether this node will receive the log entries that complete the blocked commands that it has proposed. */
     default boolean isServed() {
         return leads();
     }
 
-    /** @return true if the commands of this node's clients are forwarded to the leader, which is another node */
+    /** Whether this node is a follower that forwards its clients' commands to the leader. */
     default boolean forwards() {
         return false;
     }
 
-    /** @return true if a write can be forwarded to the leader, which is another node, whether or not clients' writes are */
+    /** Whether this node is a follower that could forward a write to the leader, even if it redirects its clients. */
     default boolean canForward() {
         return forwards();
     }
 
     /**
-     * How long a client's command should wait for a leader to be elected.
+     * Returns how long a client's command should wait for a leader to be elected.
      *
-     * @return nanoseconds from the command's arrival, as configured; 0 if a leader is known, or waiting is pointless
+     * @return the configured timeout in nanoseconds from the command's arrival; 0 if a leader is known, or if waiting
+     *     is pointless
      */
     long leaderPatience();
 
     /**
-     * How long to wait for the leader's commit index.
+     * Returns how long a read with a staleness bound waits for the leader's commit index.
      *
-     * @return nanoseconds: the cluster's minimum election timeout, as waiting longer is pointless
+     * @return the cluster's minimum election timeout in nanoseconds, because waiting longer is pointless
      */
     long stalePatience();
 
-    /** Asks the leader for its commit index; answered by {@link ReplicatedMachine#upToDate}, if at all. */
+    /** Asks the leader for its commit index. The answer, if any, arrives through {@link ReplicatedMachine#upToDate}. */
     void refresh();
 
-    // ---- events of the machine
+    // ---- notifications from the state machine
 
     /**
-     * The machine has applied entries.
+     * Reports that the state machine has applied more entries.
      *
-     * @param index the last one
+     * @param index the index of the last applied entry
      */
     void applied(long index);
 
     /**
-     * The machine is applying the first entry of a term, which ends the commands that wait for others.
+     * Reports that the state machine is applying the first entry of a term, which cancels all blocked commands.
      *
-     * @param term the term
-     * @param ranks the {@linkplain Request#rank ranks} with which their nodes will send them again
+     * @param term the new term
+     * @param ranks the {@linkplain Request#rank ranks} with which the cancelled commands will be submitted again
      */
     default void released(long term, List<Long> ranks) {}
 
     /**
-     * The machine failed and its state is suspect. It applies nothing until {@link #machineRestarted}.
+     * Reports that the state machine has failed and its state can't be trusted. No entry is applied until
+     * {@link #machineRestarted} is called.
      *
-     * @param cause what was thrown
-     * @param index the entry at which it failed, which is not applied
+     * @param cause the exception that the state machine threw
+     * @param index the index of the entry that failed; this entry does not count as applied
      */
     void machineFailed(Throwable cause, long index);
 
-    /** The machine's state is suspect, though it has not failed. It applies nothing until {@link #machineRestarted}. */
+    /**
+     * Reports that the state can't be trusted, although the state machine has not thrown an exception. No entry is
+     * applied until {@link #machineRestarted} is called.
+     */
     void machineDistrusted();
 
     /**
-     * The machine was rebuilt from the newest snapshot. The entries after it must be sent again.
+     * Reports that the state machine was rebuilt from the newest snapshot. The replicator must send the entries after
+     * the snapshot again.
      *
-     * @param appliedIndex the last entry that the rebuilt state covers
-     * @param told what the last snapshot covered that it was told to restore; 0 for none
+     * @param appliedIndex the index of the last entry that the rebuilt state includes
+     * @param told the index of the last snapshot that the replicator asked the state machine to restore; 0 if there was
+     *     no such request
      */
     void machineRestarted(long appliedIndex, long told);
 
     /**
-     * This node's machine and others have diverged. Never called with {@link NoMail}.
+     * Reports that the state of this node differs from the state of other members. Never called with {@link NoMail}.
      *
-     * @param divergence since when, and on which node
-     * @param again whether this node's machine had already been rebuilt because of it
+     * @param divergence the first differing index, and the members involved
+     * @param again whether this node's state machine was already rebuilt because of this divergence
      */
     default void diverged(Divergence divergence, boolean again) {}
 
     /**
-     * A snapshot of the machine is durable.
+     * Reports that a snapshot of the state machine is durable.
      *
-     * @param position what it covers
+     * @param position the last entry that the snapshot covers
      */
     void snapshotSaved(LogPosition position);
 
     /**
-     * A requested snapshot was not taken.
+     * Reports that a requested snapshot was not taken.
      *
-     * @param reason for people, without a code word
+     * @param reason a human-readable explanation, without an error code
      */
     void snapshotAbandoned(String reason);
 }

@@ -5,77 +5,86 @@ import dev.huck.raft.api.Consistency;
 import dev.huck.raft.core.entry.Origin;
 import org.jspecify.annotations.Nullable;
 
-/** A client's command on its way through the {@link Replicator}, as far as that needs to know it. */
+/** The view that the {@link Replicator} has of a client's command while the command is being replicated. */
 public interface Request {
-    /** The {@link #rank} of a command that can't wait for others. */
+    /** The {@link #rank} of a command that can't block. */
     long NO_RANK = 0;
 
-    /** The {@link #rank} of one that can, and has not done so yet. */
+    /** The {@link #rank} of a blocking command that has not blocked yet. */
     long LAST_RANK = Long.MAX_VALUE;
 
-    /** @return whether it is written to the log; else it is a read */
+    /** Whether the command is a write, which goes into the log. Otherwise the command is a read. */
     boolean isWrite();
 
-    /** @return the command; null once it is answered */
+    /** Returns the command; null once the request is answered. */
     @Nullable
     Command command();
 
-    /** @return the consistency of a read; null for a write */
+    /** Returns the consistency level of a read; null for a write. */
     @Nullable
     Consistency consistency();
 
-    /** @return the index that must be applied before a read, at any consistency */
+    /** Returns the index that must be applied before this read runs, at any consistency level. */
     long minIndex();
 
-    /** @return the memory it uses, in bytes */
+    /** Returns the memory that the request uses, in bytes. */
     long cost();
 
-    /** @return its connection's number, unique within this run of the node */
+    /** Returns the number of the request's connection, which is unique until the node restarts. */
     long connection();
 
-    /** @return the only term in which it may be executed, if another node forwarded it; 0 for any */
+    /** Returns the only term in which a forwarded request may be executed; 0 if any term is allowed. */
     long term();
 
-    /** @return by which the node of its client recognizes a forwarded write in the log; null if it can't */
+    /**
+     * Returns the tag by which the client's node recognizes a forwarded write in the log; null if the write has no tag.
+     */
     default @Nullable Origin origin() {
         return null;
     }
 
-    /** @return for a write that has waited for others under an earlier leader, its place in the log then ({@code CommandId.packed}) */
+    /**
+     * Returns the priority among blocking commands. For a write that was blocked under an earlier leader, the rank is
+     * the packed log position that the write had then.
+     */
     default long rank() {
         return NO_RANK;
     }
 
-    /** @return whether it is forwarded to the leader, which is another node */
+    /** Whether this node forwards the request to the leader. */
     boolean isForwarded();
 
     /**
-     * Takes the command to forward it; the request then no longer holds it.
+     * Removes the command from this request, in order to forward the command.
      *
-     * @return the command; null if it was already taken
+     * @return the command; null if it was already removed
      */
     @Nullable
     Command takeOutgoing();
 
     /**
-     * Whether it may be {@linkplain ReplicatedMachine#giveBack given back} if nobody can take it at the moment.
+     * Whether the request may be {@linkplain ReplicatedMachine#giveBack returned to the server} if no leader can accept
+     * it at the moment.
      *
-     * @return false to refuse it instead
+     * @return false if the request must fail instead
      */
     default boolean mayReturn() {
         return false;
     }
 
     /**
-     * Whether all commands of its connection that were given back have been submitted again before it. If not, it has to
-     * be given back, too, or it would overtake them.
+     * Whether all returned requests of the same connection were submitted again before this request. If not, this
+     * request must be returned too, so that it does not overtake them.
      *
-     * @return true if it may be taken
+     * @return true if the replicator may accept the request
      */
     default boolean isInOrder() {
         return true;
     }
 
-    /** It is being given back: later commands of its connection are not {@linkplain #isInOrder in order} now. */
+    /**
+     * Announces that this request is being returned to the server. Later requests of its connection then stop being
+     * {@linkplain #isInOrder in order}.
+     */
     default void willReturn() {}
 }

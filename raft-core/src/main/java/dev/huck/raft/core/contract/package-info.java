@@ -1,5 +1,5 @@
 /**
- * The seam between replication and what serves clients. Below it is consensus; above it are clients' connections, the
- * machine and the commands. Neither side knows more of the other than this. Another engine replaces what is below.
+ * The interfaces between the server (client connections, commands and the state machine) and the replication engine.
+ * Each side knows the other only through this package, so another engine can replace Huck's Raft implementation.
  */
 package dev.huck.raft.core.contract;

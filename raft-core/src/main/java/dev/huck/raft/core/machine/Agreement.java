@@ -19,9 +19,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that the members' machines agree. Each sends its digest to all others once a second. A node that sees a
- * different digest asks all members for theirs at that index, searches for the first entry at which they differ, and
- * then knows whose machine differs from the majority. Machine stage only.
+ * Detects members whose state machines have diverged. Each member sends its state digest to all other members once a
+ * second. A node that receives a different digest asks all members for their digests at that index, bisects for the
+ * first differing entry, and determines which member differs from the majority. State machine thread only.
  */
 public final class Agreement {
     private static final long PERIOD = TimeUnit.SECONDS.toNanos(1);
@@ -36,30 +36,34 @@ public final class Agreement {
     private final ClockWatch clocks;
     private final Consumer<Divergence> found;
     private final Digest digest;
-    /** Reports about entries that are not applied here yet; the oldest of each peer. */
+    /** For each peer, the oldest digest report about an entry that this node has not applied yet. */
     private final Map<Long, Report> waiting = new TreeMap<>();
-    /** What was already reported about peers that differ. */
+    /** For each peer with a different state, the divergence that was last reported. */
     private final Map<Long, Divergence> named = new TreeMap<>();
 
     private @Nullable Inquiry inquiry;
     private long calls;
     private boolean ended;
 
-    /** A search for the first difference, starting from the one that was seen. */
+    /**
+     * A search for the first entry at which two states differ, starting from the index at which a difference was
+     * noticed.
+     */
     private static final class Inquiry {
-        /** The number of the current question. */
+        /** The id of the current digest request. */
         long call;
-        /** This node's digest at the start. */
+        /** This node's digest at the index at which the search started. */
         final long mine;
-        /** The stores with each digest. */
+        /** The store ids of the members, grouped by their digest. */
         final Map<Long, TreeSet<Long>> groups = new TreeMap<>();
-        /** Each member's first answer, which says how far back its digests go. */
+        /** Each member's first response, which says how far back the member remembers digests. */
         final Map<Long, Answer> first = new TreeMap<>();
-        /** The peer with which the search continues; 0 while all are asked. */
+        /** The store id of the peer with which this node bisects; 0 while all members are being asked. */
         long partner;
         /**
-         * The last entry known to be equal, and the first known to differ. What the partner said before the search does
-         * not count: it may have restarted since and got other results.
+         * The last index known to be equal, and the first index known to differ. Digests that the partner reported
+         * before the search are ignored, because the partner may have restarted since then and computed different
+         * results.
          */
         long low;
 
@@ -67,11 +71,11 @@ public final class Agreement {
         /** The partner's digest at {@link #high}. */
         long theirs;
 
-        /** The first entry whose digest both know, by the partner's last answer. */
+        /** The first index whose digest both nodes remember, according to the partner's last response. */
         long oldest;
-        /** The last such entry. */
+        /** The last index whose digest both nodes know. */
         long newest;
-        /** The search is over, and the partner is asked once more whether its machine is still the same. */
+        /** Whether the bisection is finished and the partner is being asked to confirm that its state still differs. */
         boolean isConfirming;
 
         Inquiry(long call, long at, long mine) {
@@ -101,10 +105,10 @@ public final class Agreement {
     }
 
     /**
-     * Creates the object; compares nothing before {@link #start}.
+     * Creates a detector that sends no digests until {@link #start} is called.
      *
      * @param clock this node's wall clock
-     * @param found receives each difference once
+     * @param found is notified once of each divergence
      */
     public Agreement(
             Mail mail,
@@ -122,7 +126,7 @@ public final class Agreement {
         this.clocks = new ClockWatch(mail);
         this.found = found;
         this.digest = state.digest();
-        this.calls = clock.getAsLong(); // Answers to an earlier process of this node may still be on their way.
+        this.calls = clock.getAsLong(); // Responses to an earlier process of this node may still arrive, so request ids must not repeat.
     }
 
     public void start() {
@@ -133,14 +137,14 @@ public final class Agreement {
         ended = true;
     }
 
-    /** The machine was restored from a snapshot: earlier findings about its state no longer hold. */
+    /** Discards all findings, because the state machine was restored from a snapshot. */
     public void restarted() {
         inquiry = null;
         waiting.clear();
         named.clear();
     }
 
-    /** The machine has applied more entries: compares the reports that waited for them. */
+    /** Compares the deferred digest reports whose entries this node has applied meanwhile. */
     public void moved() {
         if (!waiting.isEmpty()) {
             waiting.values().removeIf(report -> report.index() <= digest.index() && compare(report));
@@ -167,7 +171,7 @@ public final class Agreement {
         }
     }
 
-    /** A member has sent its digest. */
+    /** Handles a member's periodic digest report. */
     public void reported(Report report) {
         if (report.wallNanos() != 0) {
             clocks.told(report.storeId(), report.wallNanos(), clock.getAsLong());
@@ -195,7 +199,10 @@ public final class Agreement {
         return true;
     }
 
-    /** Until one machine is known to differ from the majority, members that lagged or were down may still settle it. */
+    /**
+     * A finding is final only if it names the single member that differs from the majority. Until then, members that
+     * lagged or were down may still decide it.
+     */
     private static boolean isSettled(@Nullable Divergence finding) {
         return finding != null && finding.alone() != 0;
     }
@@ -232,7 +239,7 @@ public final class Agreement {
                 }));
     }
 
-    /** Another member asks for the digest at an entry. */
+    /** Responds to another member's request for the digest at an index. */
     public void asked(Question question, String sender) {
         mail.send(sender, 0, answer(question.call(), question.index()));
     }
@@ -241,7 +248,7 @@ public final class Agreement {
         return new Answer(call, self, at, digest.oldest(), digest.index(), digest.at(at));
     }
 
-    /** A member has answered. */
+    /** Handles a member's response to a digest request. */
     public void answered(Answer answer) {
         Inquiry current = inquiry;
         if (current == null || answer.call() != current.call) {
@@ -262,7 +269,7 @@ public final class Agreement {
         }
     }
 
-    /** All have answered or had time to. Searches for the first difference together with one member that differs. */
+    /** Starts bisecting with one differing member, after all members have responded or the timeout has expired. */
     private void search(Inquiry current) {
         Answer partner = null;
         int most = 0;
@@ -273,7 +280,7 @@ public final class Agreement {
             }
         }
         if (partner == null || current.mine != digest.at(current.high)) {
-            inquiry = null; // The other machine was rebuilt meanwhile, or its node no longer answers.
+            inquiry = null; // The differing state machine was rebuilt meanwhile, or its node has stopped responding.
             return;
         }
         current.partner = partner.storeId();
@@ -300,7 +307,7 @@ public final class Agreement {
             confirm(current);
             return;
         }
-        // First check the oldest entry that both know, then bisect.
+        // First check the oldest entry whose digest both nodes remember, then bisect.
         long middle = current.low < current.oldest ? current.oldest : (current.low + current.high) >>> 1;
         ask(current.partner, current.call, middle);
     }
@@ -311,7 +318,7 @@ public final class Agreement {
             return;
         }
         if (!answer.isKnown() && at > answer.newest()) {
-            inquiry = null; // It was rebuilt meanwhile and has not caught up: asking might never end.
+            inquiry = null; // The partner was rebuilt meanwhile and has not caught up, so the search might never end.
             return;
         }
         if (answer.isKnown() && digest.knows(at)) {
@@ -326,9 +333,10 @@ public final class Agreement {
     }
 
     /**
-     * A machine that was rebuilt during the search has answered first with its old state and then with the new one, so
-     * the result means nothing. So the partner is asked once more, with a new number, whether it still differs. The
-     * question is about the newest entry that both had, as the entries of the search may be too old by now.
+     * Asks the partner once more, with a new request id, whether its state still differs. A partner that was rebuilt
+     * during the search has responded first from its old state and then from its new state, which makes the result
+     * meaningless. The request is for the newest index that both nodes had, because the digests used in the search may
+     * have been evicted.
      */
     private void confirm(Inquiry current) {
         current.isConfirming = true;
@@ -349,9 +357,9 @@ public final class Agreement {
     }
 
     /**
-     * One machine uses a command table and the other the free form, and their replies are equal. To keep them
-     * comparable, the smaller group counts as the larger one does from here on; if they are equally large, the one
-     * without the lowest store id.
+     * Handles digests that differ only because one state machine uses a command table and the other does not, although
+     * their replies are equal. To keep the digests comparable, the smaller group of members adopts the larger group's
+     * way of hashing results. If the groups are equally large, the group without the lowest store id adapts.
      */
     private void otherForm(Inquiry current) {
         inquiry = null;
@@ -391,8 +399,9 @@ public final class Agreement {
     }
 
     /**
-     * Returns the store whose digest is unique, while more than half of the voters share another one; else 0. One node
-     * alone proves nothing, even if it is the only voter.
+     * Returns the store id of the only member whose digest differs from the digest shared by more than half of the
+     * voters; otherwise 0. The majority must have at least two members, because a single node proves nothing even if it
+     * is the only voter.
      */
     private long alone(Inquiry current) {
         Configuration configuration = state.configuration();

@@ -7,24 +7,26 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Connects a node to its {@link Subscriptions}, which belong to the machine stage. Thread-safe, unless stated otherwise. */
+/**
+ * Gives other threads access to the node's {@link Subscriptions}, which belong to the state machine thread.
+ * Thread-safe, unless stated otherwise.
+ */
 public final class Audience {
     private final Subscriptions subscriptions = new Subscriptions();
     private final Executor machineStage;
     private volatile boolean monitored;
     private @Nullable HostPort lastLeader;
 
-    /** Creates an audience without subscribers. */
     public Audience(Executor machineStage) {
         this.machineStage = machineStage;
     }
 
-    /** The subscribers on this node. Machine stage. */
+    /** Returns the registry of this node's subscribers. State machine thread only. */
     public Subscriptions subscriptions() {
         return subscriptions;
     }
 
-    /** Passes the messages of a channel on, until the result is run. */
+    /** Subscribes an in-process listener to a channel, and returns an action that unsubscribes the listener. */
     public Runnable listen(String channel, MessageListener listener) {
         ByteBuffer name = ByteBuffer.wrap(channel.getBytes(StandardCharsets.UTF_8));
         machineStage.execute(() -> subscriptions.listen(name, listener));
@@ -36,12 +38,15 @@ public final class Audience {
         return monitored;
     }
 
-    /** Shows a command to the clients that have. */
+    /** Sends a line that describes a command to all {@code MONITOR} clients. */
     public void monitor(String line) {
         machineStage.execute(() -> subscriptions.sent(line));
     }
 
-    /** Announces the leader if it is a new one; null for none. Machine stage. */
+    /**
+     * Announces a new leader to Redis Sentinel clients; does nothing if the leader is null or unchanged. State machine
+     * thread only.
+     */
     public void leads(@Nullable String leader) {
         HostPort.parse(leader == null ? "" : leader)
                 .filter(now -> !now.equals(lastLeader))
@@ -51,7 +56,7 @@ public final class Audience {
                 });
     }
 
-    /** Publishes what has changed to other threads. Machine stage. */
+    /** Makes the current {@code MONITOR} status visible to other threads. State machine thread only. */
     public void endTurn() {
         monitored = subscriptions.isMonitored();
     }

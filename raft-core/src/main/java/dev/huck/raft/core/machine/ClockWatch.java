@@ -7,18 +7,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns when members' clocks disagree. Nothing breaks then, as replicated time never goes back, but what expires does so by
- * the clock of the node that leads. Machine stage only.
+ * Logs a warning when another member's wall clock differs from this node's clock. Clock skew is safe, because
+ * replicated time never goes back, but keys and timeouts expire by the leader's clock. State machine thread only.
  */
 final class ClockWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ClockWatch.class);
-    /** More than a message usually takes. */
+    /** The tolerated clock skew, which is longer than the usual delay of a message. */
     private static final long TOLERATED_MILLIS = 2_000;
-    /** One report may be late, as after a pause. */
+    /**
+     * The number of consecutive skewed reports that triggers the warning. A single report may merely be late, for
+     * example after a pause.
+     */
     private static final int ENOUGH = 2;
 
     private final Mail mail;
-    /** How often in a row members' clocks were wrong, up to {@link #ENOUGH}. */
+    /** For each member, the number of consecutive reports with a skewed clock, capped at {@link #ENOUGH}. */
     private final Map<Long, Integer> wrong = new HashMap<>();
 
     ClockWatch(Mail mail) {
@@ -26,11 +29,11 @@ final class ClockWatch {
     }
 
     /**
-     * A member has told the time.
+     * Compares the wall clock that a member has reported with this node's clock.
      *
-     * @param member store id
-     * @param theirs its wall clock, in nanoseconds since the epoch
-     * @param own this node's
+     * @param member the member's store id
+     * @param theirs the member's wall clock, in nanoseconds since the epoch
+     * @param own this node's wall clock, in nanoseconds since the epoch
      */
     void told(long member, long theirs, long own) {
         long ahead = (theirs - own) / 1_000_000;

@@ -18,17 +18,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Position, time and randomness of the current command, and what it wants to happen after it. One object is reused for all
- * commands.
+ * Holds the log position, time and random generator of the write that is being applied, and collects the write's
+ * signals, messages and request to block. One instance is reused for all commands.
  */
 public final class CommandContext implements WriteContext {
-    /** Who waits longer waits forever. */
+    /** A blocking command with this timeout or a longer timeout blocks without a time limit. */
     private static final Duration LONGEST = Duration.ofDays(36_500);
 
     private long index;
     private long term;
     private int ordinal;
-    /** The next ordinal for a command that runs again. */
+    /** The ordinal that the next retried blocked command gets. */
     private int next;
 
     private long entryStamp;
@@ -41,7 +41,10 @@ public final class CommandContext implements WriteContext {
     private boolean hasWaited;
     private long until;
     private List<ByteBuffer> topics = List.of();
-    /** Of the command that runs again, or of one that is about to wait. */
+    /**
+     * The bytes that a blocked command keeps between its attempts; they belong to the command that is being retried or
+     * is about to block.
+     */
     private ByteBuffer note = WaitingCommand.NO_NOTE;
 
     private @Nullable Supplier<List<Command>> putBack;
@@ -52,39 +55,43 @@ public final class CommandContext implements WriteContext {
     private final ToIntFunction<Message> subscribers;
     private final @Nullable Permissions permissions;
 
-    /** Lets commands that wait for a topic run again: one after the other while they can be answered, or all of them. */
+    /**
+     * A request to retry the commands that are blocked on a topic: either in order until a command stays blocked, or
+     * all of them.
+     */
     public record Signal(ByteBuffer topic, boolean all) {}
 
-    /** For the subscribers of a channel, or of one of Redis Cluster's shard channels. */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    /** A pub/sub message for an ordinary channel or for a Redis Cluster shard channel. */
+    @SuppressWarnings("ArrayRecordComponent") // instances are never compared
     public record Message(byte[] channel, byte[] content, boolean isSharded) {}
 
-    /** For commands whose messages nobody gets. */
+    /** Creates a context for a state machine without subscribers or users. */
     public CommandContext() {
         this(message -> 0, null);
     }
 
     /**
-     * Creates a context.
+     * Creates a context for a running node.
      *
-     * @param subscribers counts those on this node that will get a message
-     * @param permissions null where there are no users
+     * @param subscribers counts this node's subscribers that will receive a message
+     * @param permissions checks ACL permissions; null if there are no users
      */
     public CommandContext(ToIntFunction<Message> subscribers, @Nullable Permissions permissions) {
         this.permissions = permissions;
         this.subscribers = subscribers;
     }
 
-    /** Sets the version from the next command on. */
+    /** Sets the state machine's command version for the following commands. */
     public void version(int inUse) {
         version = inUse;
     }
 
     /**
-     * Moves to an entry.
+     * Moves the context to the start of a log entry.
      *
-     * @param commands how many it has; those that it lets run again are counted from there on
-     * @param last the time of the last command that has run
+     * @param commands the number of commands in the entry; retried blocked commands get the ordinals from this number
+     *     on
+     * @param last the replicated time of the previous command
      */
     public void enter(long toIndex, long toTerm, int commands, long stamp, long entrySeed, long last) {
         index = toIndex;
@@ -95,7 +102,7 @@ public final class CommandContext implements WriteContext {
         nanos = last;
     }
 
-    /** Moves to one of the entry's commands. */
+    /** Moves the context to the entry's command with the given ordinal. */
     public void moveTo(int toOrdinal) {
         ordinal = toOrdinal;
         hasWaited = false;
@@ -105,14 +112,17 @@ public final class CommandContext implements WriteContext {
         random = null;
     }
 
-    /** Moves to a command that runs again: with a time, an ordinal and random numbers of its own. */
+    /**
+     * Moves the context to a blocked command that is being retried, which gets its own time, ordinal and random
+     * numbers.
+     */
     public void moveToNext(WaitingCommand waiting) {
         moveTo(next++);
         note = waiting.note();
         hasWaited = true;
     }
 
-    /** Whether the command that runs next may wait, if it was declared so. */
+    /** Sets whether the next command may block, provided that the state machine declares it as a blocking command. */
     public void allowWaiting(boolean may) {
         allowed = may;
         mayWait = false;
@@ -121,19 +131,22 @@ public final class CommandContext implements WriteContext {
         receipt = null;
     }
 
-    /** The machine has declared that this command may wait. */
+    /** Records that the state machine has declared the current command as a blocking command. */
     void declaredToWait() {
         mayWait = allowed;
     }
 
-    /** The command has failed, which is its answer. */
+    /**
+     * Records that the current command has failed, so that it neither blocks nor needs redelivery or a delivery
+     * acknowledgement.
+     */
     void failed() {
         topics = List.of();
         putBack = null;
         receipt = null;
     }
 
-    /** What a command has signalled or published does not count if it has to wait: it has done nothing yet. */
+    /** Discards the signals and messages of a command that blocks, because a blocked command must have no effect. */
     void forget(int earlierSignals, int earlierMessages) {
         while (signals.size() > earlierSignals) {
             signals.removeLast();
@@ -151,44 +164,50 @@ public final class CommandContext implements WriteContext {
         return messages.size();
     }
 
-    /** Whether the command that ran last waits for others. */
+    /** Whether the last command has blocked. */
     public boolean isWaiting() {
         return !topics.isEmpty();
     }
 
-    /** Describes the command that ran last, and waits. */
+    /** Returns the table entry for the last command, which has blocked. */
     public WaitingCommand waiting(Command command) {
         return WaitingCommand.of(new CommandId(index, ordinal), command, until, topics, note);
     }
 
-    /** What puts back what the command that ran last has taken; null if there is nothing. */
+    /**
+     * Returns the supplier of the writes that push back the elements popped by the last command; null if the command
+     * registered none.
+     */
     @Nullable
     Supplier<List<Command>> putBack() {
         return putBack;
     }
 
-    /** What says that the reply of the command that ran last was passed on; null if nothing has to. */
+    /**
+     * Returns the write that acknowledges the delivery of the last command's reply; null if the command registered
+     * none.
+     */
     @Nullable
     Command receipt() {
         return receipt;
     }
 
-    /** Whether something is left to do after the command. */
+    /** Whether signals or messages remain to be processed. */
     public boolean hasConsequences() {
         return !signals.isEmpty() || !messages.isEmpty();
     }
 
-    /** @return the next signal, which is removed; null for none */
+    /** Removes and returns the next signal; null if no signal remains. */
     public @Nullable Signal nextSignal() {
         return signals.poll();
     }
 
-    /** @return the next message, which is removed; null for none */
+    /** Removes and returns the next message; null if no message remains. */
     public @Nullable Message nextMessage() {
         return messages.poll();
     }
 
-    /** Forgets what the command wanted: its machine can't be trusted any more. */
+    /** Discards all pending signals and messages, because the state machine has failed. */
     public void abandon() {
         signals.clear();
         messages.clear();
@@ -276,7 +295,7 @@ public final class CommandContext implements WriteContext {
         if (allowed && reply instanceof ReplyGuard guard) {
             guard.ofThisNode(subscribers.applyAsInt(sent));
         } else {
-            reply.integer(0); // All nodes keep it for retries.
+            reply.integer(0); // A session stores this reply on all nodes for retries, so it must not depend on the node.
         }
     }
 

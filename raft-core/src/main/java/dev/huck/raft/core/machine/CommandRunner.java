@@ -10,7 +10,10 @@ import dev.huck.raft.core.session.WaitingCommand;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a committed command on the machine, and writes its reply. Machine stage only. */
+/**
+ * Runs a committed command on the state machine or as an internal command, and writes the command's reply. State
+ * machine thread only.
+ */
 public final class CommandRunner {
     private final MachineState state;
     private final ReplicatedPass pass;
@@ -28,25 +31,26 @@ public final class CommandRunner {
         this.subscribers = subscribers;
     }
 
-    /** The position and the wishes of the commands that this runs. */
+    /** Creates the context for the commands that this runner executes. */
     public CommandContext newContext() {
         return new CommandContext(subscribers, permissions);
     }
 
-    /** Takes the replies for which nobody waits on this node. */
+    /** Returns the reply writer for commands whose client is not connected to this node. */
     public ReplyGuard nowhere() {
         return nowhere;
     }
 
     /**
-     * Runs the command at which a reader stands.
+     * Runs the command at the reader's current position.
      *
-     * @param context of this command
-     * @param routed what the machine decided when the command arrived; null if it did not arrive here
-     * @param guard of the connection
-     * @param sink takes the reply; null if nobody waits for it
-     * @return false if the command has to wait for others, and was not answered
-     * @throws MachineFault if the machine can't be trusted any more
+     * @param context the context, positioned at this command
+     * @param routed the responder that the state machine chose when it routed the command; null if another node routed
+     *     the command
+     * @param guard the reply writer of the client's connection
+     * @param sink receives the reply; null if no client on this node waits for the reply
+     * @return false if the command has blocked and was not answered
+     * @throws MachineFault if the state machine has failed and its state can't be trusted
      */
     public boolean run(
             CommandReader call,
@@ -77,15 +81,15 @@ public final class CommandRunner {
     }
 
     /**
-     * Runs a command that waits again.
+     * Retries a blocked command.
      *
-     * @param waiting the command; removed from the table if it is answered
-     * @param context of the command that lets it run
-     * @param mayWait whether its patience has not ended
-     * @param guard of the connection
-     * @param sink takes the reply; null if nobody here waits for it
-     * @return false if it has to go on waiting
-     * @throws MachineFault if the machine can't be trusted any more
+     * @param waiting the blocked command, which is removed from the table if it completes
+     * @param context the context of the command that has woken the blocked command
+     * @param mayWait false if the blocked command has timed out
+     * @param guard the reply writer of the client's connection
+     * @param sink receives the reply; null if no client on this node waits for the reply
+     * @return false if the command stays blocked
+     * @throws MachineFault if the state machine has failed and its state can't be trusted
      */
     public boolean runAgain(
             WaitingCommand waiting, CommandContext context, boolean mayWait, ReplyGuard guard, @Nullable ReplySink sink)

@@ -7,32 +7,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Names a committed command that does not end. It holds up every node, and does so again after a restart, so the
- * operator has to know which one it is.
+ * Logs the position of a committed command that does not finish. Such a command stalls every node, and stalls them
+ * again after a restart, so the operator needs its position to remove it.
  */
 public final class CommandWatch {
     private static final Logger LOG = LoggerFactory.getLogger(CommandWatch.class);
     private static final long PATIENCE_SECONDS = 10;
 
-    /** A packed {@link CommandId}; 0 for none. */
+    /** The packed {@link CommandId} of the running command; 0 if no command is running. */
     private final AtomicLong running = new AtomicLong();
 
-    // Only used by the thread that looks.
+    // The command that was running at the last check. Used only by the checking thread.
     private long seen;
     private long seenSince;
     private boolean isReported;
 
-    /** A command begins. Machine stage. */
+    /** Records that a command has started. State machine thread only. */
     public void begins(long index, int ordinal) {
         running.setRelease(new CommandId(index, ordinal).packed());
     }
 
-    /** No command runs. Machine stage. */
+    /** Records that no command is running. State machine thread only. */
     public void ends() {
         running.setRelease(0);
     }
 
-    /** Logs the command that has been running for too long, once. Called now and then, by another stage. */
+    /**
+     * Logs an error, once per command, if the current command has been running for too long. Called periodically by a
+     * thread other than the state machine thread.
+     */
     public void look(long now) {
         long packed = running.get();
         if (packed != seen) {

@@ -6,23 +6,28 @@ import dev.huck.raft.core.reply.ReplyGuard;
 import java.util.zip.CRC32C;
 
 /**
- * A hash of everything that a machine was given and returned, entry by entry. Nodes with the same digest at an index
- * have applied the same commands with the same results; once digests differ, they stay different. Snapshots include the
- * digest. The digests of the last entries are kept for comparison. Machine stage only.
+ * A running hash of all entries that the state machine has applied and all results that it has returned. Nodes with the
+ * same digest at an index have applied the same commands with the same results; once digests differ, they stay
+ * different. Snapshots include the digest. The digests of recent entries are kept for comparison with other nodes.
+ * State machine thread only.
  */
 public final class Digest {
     /**
-     * How many entries' digests are kept: 2 MiB once there are that many. A search takes as long as the slowest member
-     * takes to answer, or a second if one is down, and the entries it looks at must still be known then.
+     * The maximum number of entries whose digests are kept, which takes 2 MiB. A divergence search lasts as long as the
+     * slowest member takes to respond, or a second if a member is down, and the digests that it needs must be kept that
+     * long.
      */
     static final int KEPT = 1 << 18;
 
     private static final int KEPT_FIRST = 1 << 10;
 
-    /** How many entries can be recounted in the other form: more than are applied during a search. */
+    /**
+     * The number of recent entries that can be rehashed with the alternative result hashes. It exceeds the number of
+     * entries applied during a divergence search.
+     */
     private static final int RECOUNTED = 1 << 14;
 
-    /** The digest of entry i is at i modulo the length, a power of two. */
+    /** A ring buffer of digests: the digest of entry i is at i modulo the length, which is a power of two. */
     private long[] recent = new long[KEPT_FIRST];
 
     private final CRC32C checksum = new CRC32C();
@@ -30,16 +35,20 @@ public final class Digest {
     private long index;
     private long value;
     private long results;
-    /** The same, if the machine were written in the other form (see {@link ReplyGuard#otherHash}). */
+    /**
+     * The hash that the results would have if the state machine were written in the other style, with or without a
+     * command table (see {@link ReplyGuard#otherHash}).
+     */
     private long otherResults;
 
     private boolean recounts;
-    // Also indexed by entry modulo the length; grow with {@code recent}, up to what can be recounted.
+    // Ring buffers of each entry's content hash, result hash and alternative result hash. They grow up to the number of
+    // entries that can be rehashed.
     private long[] given = new long[KEPT_FIRST];
     private long[] counted = new long[KEPT_FIRST];
     private long[] otherwise = new long[KEPT_FIRST];
 
-    /** Continues from a snapshot, or from nothing. */
+    /** Restarts the digest from a snapshot's digest, or from zero for an empty state. */
     void begin(long at, long digest) {
         first = at;
         index = at;
@@ -51,17 +60,17 @@ public final class Digest {
     }
 
     /**
-     * A command of the current entry has run; called in order.
+     * Adds the result of the current entry's next command.
      *
-     * @param hash of its result
-     * @param other the same, if it were written in the other form
+     * @param hash the hash of the result
+     * @param other the hash that the result would have if the state machine were written in the other style
      */
     public void result(long hash, long other) {
         results = Hashing.mix(results, recounts ? other : hash);
         otherResults = Hashing.mix(otherResults, recounts ? hash : other);
     }
 
-    /** The current entry has been applied completely. */
+    /** Completes the digest of an entry after all its commands have run. */
     public void applied(LogEntry entry) {
         checksum.reset();
         checksum.update(entry.payload(), 0, entry.payload().length);
@@ -95,10 +104,10 @@ public final class Digest {
     }
 
     /**
-     * Whether digests differ only because the machines are written in different forms.
+     * Whether another node's digest differs only because one state machine uses a command table and the other does not.
      *
-     * @param entry the first at which they differ
-     * @param digest another node's digest of that entry
+     * @param entry the first index at which the digests differ
+     * @param digest the other node's digest at that index
      */
     boolean isOtherForm(long entry, long digest) {
         return canRecount(entry) && next(at(entry - 1), entry, otherwise) == digest;
@@ -108,7 +117,7 @@ public final class Digest {
         return knows(entry) && knows(entry - 1) && index - entry < RECOUNTED;
     }
 
-    /** From this entry on, counts results as if the machine were written in the other form. */
+    /** Switches to the alternative result hashes, and recomputes the digests from the given index on. */
     void recountFrom(long entry) {
         recounts = !recounts;
         value = at(entry - 1);
@@ -127,7 +136,7 @@ public final class Digest {
         recent[slot(index)] = value;
     }
 
-    /** Returns an array of twice the length with the known values of earlier entries. */
+    /** Returns a ring buffer of twice the length that contains the values of the given buffer. */
     private long[] grown(long[] before) {
         long[] after = new long[2 * before.length];
         for (long at = first; at < index; at++) {
@@ -140,27 +149,27 @@ public final class Digest {
         return (int) (entry & (recent.length - 1));
     }
 
-    /** The last entry that it covers. */
+    /** Returns the index of the last entry that the digest covers. */
     long index() {
         return index;
     }
 
-    /** The digest of everything up to {@link #index}. */
+    /** Returns the digest of all entries up to {@link #index}. */
     public long value() {
         return value;
     }
 
-    /** The first entry whose digest is still known. */
+    /** Returns the first index whose digest is still kept. */
     long oldest() {
         return Math.max(first, index - recent.length + 1);
     }
 
-    /** Whether the digest at an entry is known. */
+    /** Whether the digest at the given index is kept. */
     boolean knows(long at) {
         return at >= oldest() && at <= index;
     }
 
-    /** Returns the digest at an entry; 0 if unknown. */
+    /** Returns the digest at the given index; 0 if that digest is not kept. */
     long at(long entry) {
         return knows(entry) ? recent[slot(entry)] : 0;
     }

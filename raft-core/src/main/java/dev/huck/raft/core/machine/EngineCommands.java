@@ -25,15 +25,18 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 
 /**
- * Committed commands that the engine handles itself, or together with the machine: those of client sessions, and its own for
- * time, for users and for commands that wait. Duplicates are detected here, where commands are applied, as the node that
- * proposed one may not know of the other. Machine stage only.
+ * Builds and executes the log commands that Huck handles itself: client sessions, ticks, pub/sub messages, ACL changes,
+ * and the cancellation of blocked commands. A duplicate session command is detected here, at apply time, because the
+ * node that proposed the retry may not know about the original. State machine thread only.
  */
 public final class EngineCommands {
     /** The name of the state machine's write command that carries a {@code CONFIG SET} of one of its settings. */
     public static final String CONFIG_SET = "config-set";
 
-    /** Lets time go on: the machine does what is due, and the patience of commands that wait may end. */
+    /**
+     * The command that advances replicated time, so that the state machine runs its due timers and blocked commands
+     * time out.
+     */
     public static final Command TICK = Command.of(SessionTag.ENGINE, "tick");
 
     private final ReplicatedPass pass;
@@ -42,61 +45,52 @@ public final class EngineCommands {
     private final ReplyGuard recording = new ReplyGuard(this::unrecordable);
 
     /**
-     * Creates the commands.
+     * Creates the executor of internal commands.
      *
-     * @param pass runs the machine's
-     * @param subscribers counts those on this node that will get a message
+     * @param pass runs the state machine's commands that are wrapped in a session
+     * @param subscribers counts this node's subscribers that will receive a message
      */
     public EngineCommands(ReplicatedPass pass, ToIntFunction<Message> subscribers) {
         this.pass = pass;
         this.subscribers = subscribers;
     }
 
-    /**
-     * Drops a command that waits, as its client is gone.
-     *
-     * @param waiting the command
-     * @return the engine's command
-     */
+    /** Returns the internal command that cancels a blocked command whose client has disconnected. */
     public static Command cancel(CommandId waiting) {
         return Command.of(SessionTag.ENGINE, "cancel", waiting.index(), waiting.ordinal());
     }
 
     /**
-     * Lets a command wait no longer, whose client gets an answer.
+     * Returns the internal command for {@code CLIENT UNBLOCK}, which ends a blocked command and answers its client.
      *
-     * @param waiting the command
-     * @param withError whether that is an error, and not the same as at the end of its patience
-     * @return the engine's command
+     * @param waiting the blocked command
+     * @param withError true to answer with an error; false to answer as if the command had timed out
      */
     public static Command unblock(CommandId waiting, boolean withError) {
         return Command.of(
                 SessionTag.ENGINE, "unblock", waiting.index(), waiting.ordinal(), withError ? "error" : "timeout");
     }
 
-    /** Whether a command of the engine was made by {@link #unblock}, here or on another node. */
+    /** Whether an internal command was built by {@link #unblock}, on any node. */
     public static boolean isUnblock(Command command) {
         return command.count() == 4 && command.is(0, "unblock");
     }
 
-    /** Returns the command that one of the engine's names, which is about a command that waits. */
+    /** Returns the id of the blocked command that a cancel or unblock command refers to. */
     public static CommandId subject(Command command) {
         return new CommandId(command.integer(1), (int) command.integer(2));
     }
 
     /**
-     * Sends a message to the subscribers of a channel, on all nodes.
+     * Returns the internal command that publishes a message to a channel's subscribers on all nodes.
      *
-     * @param channel the channel
-     * @param message the message
-     * @param sharded whether it is a shard channel
-     * @return the engine's command
+     * @param sharded whether the channel is a Redis Cluster shard channel
      */
     public static Command publish(byte[] channel, byte[] message, boolean sharded) {
         return Command.of(SessionTag.ENGINE, sharded ? "spublish" : "publish", channel, message);
     }
 
-    /** Whether a command sends a message; made by {@link #publish}, here or on another node. */
+    /** Whether a command was built by {@link #publish}, on any node. */
     public static boolean isPublish(Command command) {
         return command.count() == 3
                 && command.name().equals(SessionTag.ENGINE)
@@ -104,23 +98,22 @@ public final class EngineCommands {
     }
 
     /**
-     * Creates or changes a user.
+     * Returns the internal command that creates or changes an ACL user.
      *
-     * @param name the user
-     * @param base rules for a user that does not exist yet
-     * @param rules the change, without passwords in clear
-     * @return the engine's command
+     * @param name the user's name
+     * @param base the initial rules, used if the user does not exist yet
+     * @param rules the rules to apply, which contain no clear-text passwords
      */
     public static Command setUser(String name, List<String> base, List<String> rules) {
         return users("set", Stream.of(List.of(name, String.join(" ", base)), rules));
     }
 
-    /** Removes users. */
+    /** Returns the internal command that deletes ACL users. */
     public static Command deleteUsers(List<String> names) {
         return users("delete", Stream.of(names));
     }
 
-    /** Replaces all users by those of {@link UserTable#lines}. */
+    /** Returns the internal command that replaces all ACL users with the users in the given table. */
     public static Command loadUsers(UserTable table) {
         return users("load", Stream.of(table.lines()));
     }
@@ -134,24 +127,24 @@ public final class EngineCommands {
                         .toArray());
     }
 
-    /** Whether a command changes the users; made by one of the methods above, here or on another node. */
+    /** Whether a command is an internal command that changes ACL users. */
     public static boolean isUsers(Command command) {
         return command.name().equals(SessionTag.ENGINE) && command.count() > 1 && command.is(0, "users");
     }
 
-    /** Whether a command of the engine is {@link #TICK}. */
+    /** Whether an internal command is {@link #TICK}. */
     public static boolean isTick(Command command) {
         return command.count() == 1 && command.is(0, "tick");
     }
 
     /**
-     * Runs one command and writes its reply.
+     * Runs an internal command or a session command, and writes its reply.
      *
-     * @param call the command
-     * @param state the machine and the sessions
-     * @param context the command's position
-     * @param reply begun; may have no receiver
-     * @throws MachineFault if the state is suspect
+     * @param call the reader, positioned at the command
+     * @param state the state machine and the session table
+     * @param context the context, positioned at the command
+     * @param reply the reply writer, already begun; it may have no client
+     * @throws MachineFault if the state machine has failed and its state can't be trusted
      */
     public void run(CommandReader call, MachineState state, CommandContext context, ReplyGuard reply)
             throws MachineFault {
@@ -169,7 +162,7 @@ public final class EngineCommands {
             } else if (command.count() == 3 && command.is(0, "cancel")) {
                 reply.integer(state.waiting().remove(subject(command)) ? 1 : 0);
             } else if (isUnblock(command)) {
-                reply.integer(state.waiting().contains(subject(command)) ? 1 : 0); // Its client is answered next.
+                reply.integer(state.waiting().contains(subject(command)) ? 1 : 0); // The blocked client is answered right after this command.
             } else if (isPublish(command)) {
                 Message message = new Message(command.bytes(1), command.bytes(2), command.is(0, "spublish"));
                 context.publish(message);
@@ -219,7 +212,7 @@ public final class EngineCommands {
             throws MachineFault {
         Verdict verdict = state.sessions().admit(tag, context.nanos(), bounds);
         if (verdict instanceof Run) {
-            // A reply beyond replyBytes is not kept, so only the node that has the client needs it.
+            // A reply longer than replyBytes is not stored in the session, so only the client's node needs it in full.
             recorded.limit(reply.isHeard() ? Long.MAX_VALUE : 0, bounds.replyBytes());
             byte[] bytes = record(command, state, context);
             state.sessions().ran(tag, recorded.isLastReplaced() ? null : bytes, bounds);
@@ -235,7 +228,10 @@ public final class EngineCommands {
         }
     }
 
-    /** Every node creates the reply, from the replicated pass alone, as any of them may be asked for it later. */
+    /**
+     * Runs a session command and returns its encoded reply. Every node builds the reply, without using the routing
+     * pass, because a retry may reach any node.
+     */
     private byte[] record(Command command, MachineState state, CommandContext context) throws MachineFault {
         recorded.rewind(0);
         recording.begin(recorded);
@@ -250,8 +246,8 @@ public final class EngineCommands {
     }
 
     /**
-     * Invalid calls by the machine, which are the same on every node. There must be a reply, and the same one for every
-     * retry.
+     * Stores an error reply when the state machine has written an invalid reply, which happens on every node alike.
+     * Every retry must get a reply, and the same reply.
      */
     private void unrecordable() {
         recorded.rewind(0);
@@ -276,7 +272,7 @@ public final class EngineCommands {
         return command.count() == 3 && command.is(0, "session") && command.is(1, "close");
     }
 
-    /** Clients' mistakes never get here: a command is checked before it is proposed. */
+    /** A client's mistake can't cause this error, because commands are validated before they are proposed. */
     private static CommandException unknown() {
         return new CommandException("ERR the log has an engine command unknown to this version of Huck");
     }

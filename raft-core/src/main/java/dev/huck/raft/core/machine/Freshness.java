@@ -3,12 +3,16 @@ package dev.huck.raft.core.machine;
 import java.util.ArrayDeque;
 
 /**
- * Tracks when this node's state was last known to be up to date, on its own monotonic clock. A proof says that
- * everything committed at a given time is covered by an index; it counts once the machine has applied that index. The
- * time is when the question was sent, so the state may seem older than it is, but never newer. Machine stage only.
+ * Tracks the last time, on this node's monotonic clock, at which the local state was known to be up to date. A
+ * confirmation from the leader says that all entries committed at a given time are at or below an index; the
+ * confirmation takes effect once that index is applied. The time is taken when the request to the leader is sent, so
+ * the state may appear older than it is, but never newer. State machine thread only.
  */
 public final class Freshness {
-    /** There are only more if the node lags far behind; then the oldest are the first to count. */
+    /**
+     * More confirmations accumulate only if the node lags far behind. The newer confirmations are then dropped, because
+     * the oldest take effect first.
+     */
     private static final int MOST_PROOFS = 64;
 
     private final ArrayDeque<Proof> proofs = new ArrayDeque<>();
@@ -23,7 +27,7 @@ public final class Freshness {
         }
     }
 
-    /** The machine has applied the log up to this index. */
+    /** Records that the state machine has applied the log up to the given index. */
     public void applied(long index) {
         while (!proofs.isEmpty() && proofs.getFirst().index <= index) {
             at = proofs.removeFirst().at;
@@ -31,23 +35,26 @@ public final class Freshness {
         }
     }
 
-    /** The state was replaced, possibly by an older one. */
+    /** Discards all confirmations, because the state was replaced, possibly by an older state. */
     public void reset() {
         known = false;
         proofs.clear();
     }
 
-    /** Whether the state includes everything committed at this time. */
+    /** Whether the state includes all entries that were committed at the given time. */
     public boolean isSince(long time) {
         return known && at - time >= 0;
     }
 
-    /** Whether it will, by an existing proof, once more of the log is applied. */
+    /**
+     * Whether a pending confirmation will prove the state up to date as of the given time, once more entries are
+     * applied.
+     */
     public boolean willBeSince(long time) {
         return !proofs.isEmpty() && proofs.getLast().at - time >= 0;
     }
 
-    /** Describes how old the state may be. */
+    /** Describes how stale the state may be, for use in an error reply. */
     public String age(long now) {
         return known
                 ? "last confirmed " + (now - at) / 1_000_000 + " ms ago that it was up to date"

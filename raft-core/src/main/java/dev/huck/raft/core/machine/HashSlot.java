@@ -1,20 +1,20 @@
 package dev.huck.raft.core.machine;
 
 /**
- * Redis Cluster's hash slots, by which its clients choose a node. Huck's leader has all of them, but clients check what they
- * are told.
+ * Computes Redis Cluster's hash slot of a key, by which cluster clients choose a node. Huck's leader owns all slots,
+ * but clients verify the slot in a redirect.
  */
 public final class HashSlot {
-    /** Slots are numbered from 0. */
+    /** The number of hash slots, which are numbered from 0. */
     public static final int COUNT = 16384;
 
     private HashSlot() {}
 
     /**
-     * Finds a key's slot: the CRC16 (XMODEM) of what is between the first { and the next }, or else of the whole key.
+     * Returns a key's slot: the CRC16 (XMODEM) of the hash tag between the first { and the next }, or of the whole key
+     * if the key has no tag.
      *
-     * @param key the key
-     * @return 0 to 16383
+     * @return a slot from 0 to 16383
      */
     public static int of(byte[] key) {
         int from = 0;
@@ -35,7 +35,7 @@ public final class HashSlot {
         return (crc & 0xffff) % COUNT;
     }
 
-    /** Returns the length if there is none. */
+    /** Returns the position of a character in the key, or the key's length if the character is absent. */
     private static int find(byte[] key, char wanted, int from) {
         int at = from;
         while (at < key.length && key[at] != wanted) {

@@ -9,17 +9,21 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses writes while the heap is nearly full. This happens before they are proposed: when they are applied, all nodes must
- * do the same, but each has its own heap. Commands that need no additional memory are accepted, as they may free some. If a
- * machine does not declare which commands need memory, none is refused; otherwise its clients could not delete anything.
+ * Rejects writes that need memory while the heap is nearly full. The check happens before a write is proposed, because
+ * all nodes must apply a committed write alike, although each node has its own heap. Commands that need no additional
+ * memory are accepted, as they may free memory. If the state machine does not declare which commands need memory, no
+ * command is rejected; otherwise clients could not delete anything.
  */
 public final class HeapGuard {
-    /** The text of Redis, and what to do about it. */
+    /** Redis's out-of-memory error, followed by advice for the operator. */
     public static final String OUT_OF_MEMORY =
             "OOM command not allowed when used memory > 'maxmemory': delete something, or start all nodes with a"
                     + " larger heap (-Xmx)";
 
-    /** Within a session, an error without this code would be taken for the command's result. */
+    /**
+     * The out-of-memory error for a session command. A session client would mistake an error without the BUSY code for
+     * the command's result.
+     */
     private static final String NO_MEMORY_NOW =
             "BUSY the heap is nearly full; nothing was done: delete something, then try again";
 
@@ -27,17 +31,17 @@ public final class HeapGuard {
     private final MachineState state;
     private final BooleanSupplier proposes;
 
-    // Machine stage: the table that was searched last, and what was found.
+    // The command table that was last searched for commands that need memory. State machine thread only.
     private CommandTable searched = CommandTable.EMPTY;
     private boolean hasMemoryTakers;
 
     private volatile long applied;
 
     /**
-     * Creates the guard.
+     * Creates a guard for the given state machine.
      *
-     * @param heap null if it can't be measured
-     * @param proposes whether this node proposes writes itself, and does not leave that to another
+     * @param heap monitors the heap; null if the heap can't be measured
+     * @param proposes tells whether this node proposes writes itself instead of leaving that to the leader
      */
     public HeapGuard(@Nullable HeapWatch heap, MachineState state, BooleanSupplier proposes) {
         this.heap = heap;
@@ -45,7 +49,7 @@ public final class HeapGuard {
         this.proposes = proposes;
     }
 
-    /** Entries were applied, so the state may have grown. Machine stage. */
+    /** Checks the heap after entries were applied, because the state may have grown. State machine thread only. */
     public void applied(long index) {
         applied = index;
         if (heap != null && hasMemoryTakers() && proposes.getAsBoolean()) {
@@ -62,7 +66,10 @@ public final class HeapGuard {
         return hasMemoryTakers;
     }
 
-    /** Returns the error for a write; null if it may be proposed. Thread-safe, and cheap while there is room. */
+    /**
+     * Returns the error reply for a write; null if the write may be proposed. Thread-safe, and cheap while the heap is
+     * not full.
+     */
     public @Nullable String refusal(Command write) {
         if (heap == null || !heap.wasFull() || !proposes.getAsBoolean() || !heap.isFull(applied)) {
             return null;

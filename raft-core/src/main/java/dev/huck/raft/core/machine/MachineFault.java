@@ -1,6 +1,9 @@
 package dev.huck.raft.core.machine;
 
-/** A command failed in a way that may not be the same on every node, so the state is suspect. The cause says how. */
+/**
+ * Thrown when a command fails in a way that may differ between nodes, such as an I/O error, so that the state machine's
+ * state can't be trusted.
+ */
 public final class MachineFault extends Exception {
     private static final long serialVersionUID = 1;
     private final Throwable thrown;

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The machine's current instance, its position in the log, and whether it can be trusted. Machine stage only, unless
- * stated otherwise.
+ * Holds the current state machine instance, the replicated client state, the applied log position, and whether the
+ * state can be trusted. State machine thread only, unless stated otherwise.
  */
 public final class MachineState implements CurrentMachine {
     private static final Logger LOG = LoggerFactory.getLogger(MachineState.class);
@@ -43,14 +43,17 @@ public final class MachineState implements CurrentMachine {
     private Clients clients = new Clients();
     private final Digest digest = new Digest();
 
-    /** What a read sees: the state after the last command, possibly in the middle of an entry. */
+    /**
+     * The context of a read: the log position and time after the last applied command, which may be in the middle of an
+     * entry.
+     */
     private static final class ReadPoint implements ReadContext {
         private final LongSupplier leaders;
         private final LongSupplier own;
         private long index;
         private long nanos;
         private boolean live;
-        /** The leader's clock at this read; -1 until it is asked for, as few reads do. */
+        /** The leader's clock for the current read; -1 until the read asks for it, which few reads do. */
         private long leading;
 
         private boolean early;
@@ -101,12 +104,13 @@ public final class MachineState implements CurrentMachine {
     }
 
     /**
-     * Begins with an empty machine.
+     * Creates the state with an empty state machine.
      *
-     * @param machines creates new ones
-     * @param snapshots of the machine
-     * @param leaders the clock that time in the log follows, or this node's estimate of it; 0 while this node can write nothing
-     * @param own this node's clock
+     * @param machines creates new state machine instances
+     * @param snapshots the stored snapshots of the state machine
+     * @param leaders the leader's wall clock, or this node's estimate of that clock; 0 while this node can't submit
+     *     writes
+     * @param own this node's wall clock
      */
     public MachineState(
             Supplier<? extends Machine> machines, SnapshotFiles snapshots, LongSupplier leaders, LongSupplier own) {
@@ -116,40 +120,38 @@ public final class MachineState implements CurrentMachine {
         this.machine = machines.get();
     }
 
-    /** Sets what takes the writes that reads {@linkplain ReadContext#propose propose}. */
+    /** Sets the receiver of the writes that reads {@linkplain ReadContext#propose propose}. */
     public void proposeTo(BiConsumer<Duration, Supplier<Command>> proposals) {
         readPoint.proposals = proposals;
     }
 
-    /** The instance. Thread-safe. */
     @Override
     public Machine machine() {
         return machine;
     }
 
-    /** A number that changes whenever the instance is replaced. Thread-safe. */
     @Override
     public int epoch() {
         return epoch;
     }
 
-    /** The error for clients while the instance can't be trusted; else null. Thread-safe. */
+    /** Returns the error reply for clients while the state can't be trusted; otherwise null. Thread-safe. */
     @Nullable
     public String suspect() {
         return suspect;
     }
 
-    /** Nothing is read from or applied to this instance any more. */
+    /** Takes the current instance out of service: it serves no more reads and applies no more entries. */
     public void distrust(String error) {
         suspect = error;
     }
 
-    /** The last entry that is completely applied. */
+    /** Returns the index of the last completely applied entry. */
     public long index() {
         return index;
     }
 
-    /** The term of that entry. */
+    /** Returns the term of the last completely applied entry. */
     public long term() {
         return term;
     }
@@ -166,40 +168,40 @@ public final class MachineState implements CurrentMachine {
         return configuration;
     }
 
-    /** The clients' sessions; part of the replicated state, like the machine. */
+    /** Returns the replicated table of client sessions. */
     public SessionTable sessions() {
         return clients.sessions();
     }
 
-    /** The commands that wait for others; part of the replicated state, too. */
+    /** Returns the replicated table of blocked commands. */
     public WaitingTable waiting() {
         return clients.waiting();
     }
 
-    /** Who may come in; part of the replicated state, too. */
+    /** Returns the replicated ACL users. */
     public UserTable users() {
         return clients.users().get();
     }
 
-    /** An entry has changed who may come in. */
+    /** Replaces the ACL users with the result of a committed change. */
     void users(UserTable changed) {
         clients.users().set(changed);
     }
 
-    /** What is replicated about clients. */
+    /** Returns the replicated sessions, blocked commands and users. */
     public Clients clients() {
         return clients;
     }
 
     /**
-     * Whether all members know what the first release did not: commands that wait, the machine's ticks, messages, and users.
-     * Thread-safe.
+     * Whether all members support the features added after the first release: blocking commands, ticks, pub/sub
+     * messages and ACL users. Thread-safe.
      */
     public boolean allWait() {
         return allWait;
     }
 
-    /** The digest of everything that was applied. */
+    /** Returns the digest of all applied entries and their results. */
     public Digest digest() {
         return digest;
     }
@@ -209,9 +211,9 @@ public final class MachineState implements CurrentMachine {
     }
 
     /**
-     * Prepares the next read.
+     * Resets the read context for the next read.
      *
-     * @param live whether the leader's clock says what is past, or only replicated time
+     * @param live true if the leader's clock decides whether a time has passed; false if only replicated time decides
      */
     public void readAtClock(boolean live) {
         readPoint.live = live;
@@ -219,22 +221,28 @@ public final class MachineState implements CurrentMachine {
         readPoint.early = false;
     }
 
-    /** Whether the last read relied on a time that is not in the log yet, so that it has to run again after that. */
+    /**
+     * Whether the last read relied on a time that is not in the log yet. Such a read must run again after a tick has
+     * logged that time.
+     */
     public boolean readEarly() {
         return readPoint.early;
     }
 
-    /** A command of the entry after {@link #index} has run. */
+    /** Records that a command of the entry after {@link #index} has run. */
     public void ran(long ofIndex, long nanos) {
         readPoint.index = ofIndex;
         readPoint.nanos = nanos;
     }
 
-    /** All commands of the entry after {@link #index} have run; {@code nanos} is the time of the last one. */
+    /**
+     * Records that all commands of the entry after {@link #index} have run; {@code nanos} is the time of the entry's
+     * last command.
+     */
     public void applied(long toIndex, long toTerm, long nanos) {
         index = toIndex;
         term = toTerm;
-        stamp = Math.max(stamp, nanos); // Commands that ran again may have moved time on.
+        stamp = Math.max(stamp, nanos); // Retried blocked commands may have advanced the time.
         ran(toIndex, stamp);
     }
 
@@ -244,11 +252,12 @@ public final class MachineState implements CurrentMachine {
     }
 
     /**
-     * Replaces the instance by a new one, restored from the newest intact snapshot, or empty. Damaged files are set
-     * aside. A file that is intact but rejected by the machine is not, as this version of the machine may be at fault.
+     * Replaces the state machine with a new instance, restored from the newest intact snapshot, or empty if no snapshot
+     * exists. Corrupt snapshot files are set aside. An intact file that the state machine rejects is kept, because the
+     * fault may lie with this version of the application.
      *
-     * @return the snapshot; null if there is none
-     * @throws IOException if the machine or the disk failed; nothing has changed
+     * @return the restored snapshot; null if no snapshot exists
+     * @throws IOException if the state machine or the disk failed; the current instance is then unchanged
      */
     @Nullable
     public SnapshotInfo restoreNewest() throws IOException {
@@ -282,12 +291,13 @@ public final class MachineState implements CurrentMachine {
     }
 
     /**
-     * Discards the snapshots that cover an entry, so that the machine can be rebuilt from an earlier one. One that covers
-     * more than this machine has applied stays: another node has sent it, and the log may already depend on it.
+     * Discards the snapshots that include the given entry, so that the state machine can be rebuilt from an earlier
+     * snapshot. A snapshot beyond the applied index is kept, because another node has sent it and the log may already
+     * depend on it.
      *
-     * @param index the entry
-     * @param base the log starts after this entry
-     * @return false if there is nothing earlier to start from; then nothing is discarded
+     * @param index the index of the entry
+     * @param base the index after which this node's log starts
+     * @return false if neither an earlier snapshot nor the log allows a rebuild; nothing is discarded then
      * @throws IOException if the disk failed
      */
     public boolean goBefore(long index, long base) throws IOException {
@@ -308,7 +318,7 @@ public final class MachineState implements CurrentMachine {
         return true;
     }
 
-    @SuppressWarnings("NonAtomicVolatileUpdate") // only written by the machine stage
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the state machine thread writes the field
     private void become(Machine fresh, LogPosition position, long nanos, Configuration at, Clients with) {
         stamp = 0;
         applied(position.index(), position.term(), nanos);

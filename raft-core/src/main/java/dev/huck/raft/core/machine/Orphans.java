@@ -7,11 +7,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands of this node's clients that may still take something, although their reply will reach nobody. Each is known by its place
- * in the log if it waits there, and else by its origin. Machine stage only.
+ * Remembers the blocking commands of this node's clients that may still pop an element although their reply can't be
+ * delivered. A blocked command is identified by its log position, and a command that has not run yet by its origin.
+ * State machine thread only.
  */
 public final class Orphans {
-    /** Most are cancelled before they take anything, and stay here. The oldest are forgotten. */
+    /**
+     * The oldest commands are evicted beyond this limit. Most orphaned commands are cancelled before they pop anything,
+     * and would otherwise stay forever.
+     */
     private static final int MOST = 1 << 15;
 
     private final Set<Object> known = new LinkedHashSet<>();
@@ -30,12 +34,15 @@ public final class Orphans {
         }
     }
 
-    /** Returns whether the command was one. It is forgotten, as a machine that is rebuilt runs it again. */
+    /**
+     * Removes a blocked command, and returns whether it was orphaned. The removal prevents a second push-back when a
+     * rebuilt state machine runs the command again.
+     */
     public boolean remove(CommandId waiting) {
         return known.remove(waiting);
     }
 
-    /** The same for a command that runs for the first time. */
+    /** Removes a command that runs for the first time, and returns whether it was orphaned. */
     public boolean remove(@Nullable Origin sent) {
         return sent != null && known.remove(sent);
     }

@@ -10,8 +10,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the parts of a command that is being applied against its user's rights. Only replicated state counts, not the password
- * with which a node was started, so every node decides the same. Machine stage only.
+ * Checks ACL permissions for the commands that a script or transaction runs while it is being applied. Only the
+ * replicated users count, not the node's own password, so every node decides alike. State machine thread only.
  */
 public final class Permissions {
     private final MachineState state;
@@ -19,10 +19,10 @@ public final class Permissions {
     private final Door door;
 
     /**
-     * Creates the object.
+     * Creates a checker for the users in the given state.
      *
-     * @param nodeCommands describes the commands that the node answers itself; null for others
-     * @param door notes what is refused
+     * @param nodeCommands returns the description of a command that the node answers itself; null for other commands
+     * @param door records denied commands in the ACL log
      */
     public Permissions(MachineState state, Function<Command, @Nullable CommandSpec> nodeCommands, Door door) {
         this.state = state;
@@ -40,7 +40,7 @@ public final class Permissions {
             return Permission.GRANTED;
         }
         User user = state.users().get(name);
-        Denial denial = (user == null ? User.NEW : user).check(spec, command); // A new one has no rights.
+        Denial denial = (user == null ? User.NEW : user).check(spec, command); // A deleted user is treated as a new user, who has no permissions.
         if (denial == null) {
             return Permission.GRANTED;
         }

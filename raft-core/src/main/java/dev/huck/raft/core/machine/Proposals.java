@@ -11,7 +11,10 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends the writes that a machine {@linkplain ReadContext#propose proposes} in its reads. Machine stage only, unless stated otherwise. */
+/**
+ * Submits the writes that the state machine {@linkplain ReadContext#propose proposes} while it serves reads. State
+ * machine thread only, unless stated otherwise.
+ */
 public final class Proposals {
     private static final Logger LOG = LoggerFactory.getLogger(Proposals.class);
 
@@ -20,10 +23,10 @@ public final class Proposals {
     private final Supplier<Client> clients;
 
     /**
-     * Creates the object.
+     * Creates a sender for the given state machine.
      *
-     * @param stage the machine stage
-     * @param clients opens a client with all rights
+     * @param stage the state machine thread
+     * @param clients opens a client with all permissions
      */
     public Proposals(Stage stage, MachineState state, Supplier<Client> clients) {
         this.stage = stage;
@@ -31,7 +34,7 @@ public final class Proposals {
         this.clients = clients;
     }
 
-    /** Sends a write after a while, unless the machine has been replaced by then or can't be trusted. */
+    /** Submits a write after a delay, unless the state machine has been replaced or taken out of service by then. */
     public void add(Duration delay, Supplier<Command> write) {
         int epoch = state.epoch();
         stage.schedule(Math.max(0, TimeUnit.NANOSECONDS.convert(delay)), () -> {
@@ -52,7 +55,7 @@ public final class Proposals {
         send(clients.get(), command);
     }
 
-    /** Sends a write, and closes the client after its reply. Any thread. */
+    /** Submits a write, and closes the client when the reply arrives. Thread-safe. */
     public static void send(Client client, Command command) {
         var unused = client.send(command).thenAccept(result -> {
             client.close();

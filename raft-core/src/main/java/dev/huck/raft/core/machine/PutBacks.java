@@ -18,48 +18,58 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the writes that {@linkplain WriteContext#ifUndelivered put back} what was taken for nobody. They go one at a time through a
- * client session, so that one whose outcome is unknown can be sent again. Machine stage only.
+ * Submits the writes that {@linkplain WriteContext#ifUndelivered push back} elements popped for a client that never
+ * received them. The writes are sent one at a time in a client session, so that a write with an unknown outcome can be
+ * retried safely. State machine thread only.
  */
 public final class PutBacks {
     private static final Logger LOG = LoggerFactory.getLogger(PutBacks.class);
     private static final long RETRY_NANOS = 200_000_000L;
-    /** For a minute at least. Much later, the data may have been deleted on purpose. */
+    /**
+     * The retries last at least a minute. They stop after that, because the key may have been deleted on purpose
+     * meanwhile.
+     */
     private static final int ATTEMPTS = 300;
 
     private static final Command OPEN = Command.of("RAFT", "SESSION", "OPEN");
 
     private final Stage stage;
     private final Supplier<Client> clients;
-    /** Of this turn. The newest first, which restores the order of what was taken from one end of a queue. */
+    /**
+     * The push-backs added in the current batch, newest first. This order restores the original order of elements
+     * popped from one end of a queue.
+     */
     private final Deque<List<Write>> added = new ArrayDeque<>();
-    /** The first is being sent. */
+    /** The push-backs that are not confirmed yet. The first push-back is being sent. */
     private final Deque<Write> unanswered = new ArrayDeque<>();
 
-    /** 0 while there is none. */
+    /** The id of the client session; 0 while no session is open. */
     private long session;
 
     private long number;
-    /** Of all attempts so far. */
+    /** The total number of failed attempts, over all push-backs. */
     private long failures;
-    /** Whether an earlier attempt to send the first one may have been executed. */
+    /** Whether an earlier attempt to send the first push-back may have been executed. */
     private boolean mayBeDone;
 
-    /** A command that puts back what was taken at an index of the log, and the number of failures at which it is given up. */
+    /**
+     * A push-back command, the log index at which its element was popped, and the failure count at which the push-back
+     * is given up.
+     */
     private record Write(Command command, long index, long until) {}
 
     /**
-     * Creates the object.
+     * Creates a restorer with no pending push-backs.
      *
-     * @param stage the machine stage
-     * @param clients opens a client with all rights
+     * @param stage the state machine thread
+     * @param clients opens a client with all permissions
      */
     public PutBacks(Stage stage, Supplier<Client> clients) {
         this.stage = stage;
         this.clients = clients;
     }
 
-    /** The reply of the command that ran last reaches nobody. */
+    /** Queues the push-back writes of the last command, whose reply can't be delivered. */
     public void add(CommandContext context) {
         Supplier<List<Command>> writes = context.putBack();
         if (writes == null) {
@@ -74,7 +84,7 @@ public final class PutBacks {
         }
     }
 
-    /** Sends what was added in this turn. */
+    /** Starts sending the push-backs that were queued in the current batch. */
     public void endTurn() {
         if (added.isEmpty()) {
             return;
@@ -87,7 +97,7 @@ public final class PutBacks {
         }
     }
 
-    /** The node is stopping. */
+    /** Gives up all pending push-backs with a warning, because the node is stopping. */
     public void stop() {
         giveUp(Long.MAX_VALUE, "the node is stopping");
     }
@@ -164,7 +174,10 @@ public final class PutBacks {
         mayBeDone = false;
     }
 
-    /** Arguments are users' data, so the message only says where to find them. */
+    /**
+     * Logs a lost push-back. The command's arguments are user data, so the message only says where in the log to find
+     * them.
+     */
     private static void warn(Write write, String why) {
         LOG.warn(
                 "what was taken at index {} for a client that did not get it may be lost, as {} has failed: {};"

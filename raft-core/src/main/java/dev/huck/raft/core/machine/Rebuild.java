@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a machine out of service if its state can't be trusted, and rebuilds it from a snapshot: after a failure, if it
- * differs from all others, or if a leader sent a newer state. Machine stage only, unless stated otherwise.
+ * Takes the state machine out of service when its state can't be trusted, and rebuilds it from a snapshot. A rebuild
+ * follows a failure, a divergence from all other members, or the receipt of a newer snapshot from the leader. State
+ * machine thread only, unless stated otherwise.
  */
 public final class Rebuild {
     private static final Logger LOG = LoggerFactory.getLogger(Rebuild.class);
@@ -28,24 +29,23 @@ public final class Rebuild {
     private long backOff = MIN_BACK_OFF_NANOS;
     private boolean rebuildScheduled;
     private long faultIndex;
-    /** The entry of the divergence for which the machine was rebuilt; 0 for none. */
+    /** The index of the divergence that caused the last rebuild; 0 if no divergence has caused a rebuild. */
     private long diverged;
-    /** Rebuild the machine from a snapshot before this entry. */
+    /** The next rebuild must start from a snapshot that was taken before this index. */
     private long before = Long.MAX_VALUE;
-    /** What the last snapshot covers that this node was told to restore. */
+    /** The index of the last snapshot that the replicator asked this node to restore. */
     private long told;
-    /** Thread-safe. */
+    /** Whether the node is stopping, so that no rebuild starts. Thread-safe. */
     private volatile boolean stopped;
 
     /**
-     * Creates the object.
+     * Creates a rebuilder for the given state.
      *
-     * @param stage the machine stage
-     * @param inbox runs a task in a turn of that stage
-     * @param state the machine
-     * @param pass runs its writes
-     * @param replicator is notified
-     * @param listener is notified when the state has become suspect or was replaced
+     * @param stage the state machine thread
+     * @param inbox runs a task in a batch of the state machine thread
+     * @param pass runs the state machine's writes
+     * @param replicator is notified of failures, divergences and completed rebuilds
+     * @param listener is notified when the state is taken out of service or replaced
      */
     public Rebuild(
             Stage stage,
@@ -62,19 +62,19 @@ public final class Rebuild {
         this.listener = listener;
     }
 
-    /** An entry was applied. If the machine is past the entry at which it failed, resets the back-off. */
+    /** Resets the back-off once the state machine has applied the entry at which it had failed. */
     public void applied(long index) {
         if (index >= faultIndex) {
             backOff = MIN_BACK_OFF_NANOS;
         }
     }
 
-    /** Thread-safe. */
+    /** Prevents further rebuilds. Thread-safe. */
     public void stop() {
         stopped = true;
     }
 
-    /** The machine failed and its state is suspect. */
+    /** Takes the state machine out of service after a failure, and schedules a rebuild. */
     public void failed(Throwable thrown, long index) {
         faultIndex = index;
         state.distrust("MACHINE this node's state is being rebuilt after a failure at index " + index
@@ -84,13 +84,16 @@ public final class Rebuild {
         rebuildLater();
     }
 
-    /** The machines of this node and others differ. */
+    /** Reports a divergence between this node and other members to the replicator. */
     public void found(Divergence divergence) {
         boolean again = diverged != 0 && (divergence.index() == diverged || !divergence.exact());
         replicator.diverged(divergence, again);
     }
 
-    /** This node's machine differs from all others; see {@link dev.huck.raft.core.contract.ReplicatedMachine#standsAlone}. */
+    /**
+     * Handles a divergence of this node from all other members; see
+     * {@link dev.huck.raft.core.contract.ReplicatedMachine#standsAlone}.
+     */
     public void standsAlone(long index, long base, boolean again) {
         if (state.suspect() != null) {
             return;
@@ -102,7 +105,7 @@ public final class Rebuild {
                         : " and is being rebuilt")
                 + "; nothing was done, ask another node");
         listener.changed();
-        replicator.machineDistrusted(); // Called here, as an earlier notice of a restart is now outdated.
+        replicator.machineDistrusted(); // This call makes the replicator disregard an earlier restart notification.
         diverged = index;
         pass.replyAnyway();
         faultIndex = index;
@@ -159,7 +162,7 @@ public final class Rebuild {
         replicator.machineRestarted(state.index(), told);
     }
 
-    /** Restarts from the newest snapshot, which a leader sent. */
+    /** Restores the state machine from the newest snapshot, which a leader has sent. */
     public void restore(LogPosition position) {
         told = position.index();
         boolean suspect = state.suspect() != null;
@@ -172,7 +175,7 @@ public final class Rebuild {
             failed(e, position.index());
             return;
         }
-        // Always reported: a rebuild in progress may have reported an older state meanwhile.
+        // Always report the restart, because a rebuild in progress may have reported an older state meanwhile.
         restarted();
     }
 }

@@ -21,37 +21,48 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the writes that tell a machine that a client {@linkplain WriteContext#ifDelivered was given its reply}. Each needs two things,
- * in either order: this node has run the command, and it has passed on its own reply or the leader's. Machine stage only.
+ * Submits the writes that acknowledge to the state machine that a client
+ * {@linkplain WriteContext#ifDelivered has received its reply}. An acknowledgement is sent once two things have
+ * happened, in either order: this node has applied the command, and it has sent the reply to the client. State machine
+ * thread only.
  */
 public final class Receipts {
     private static final Logger LOG = LoggerFactory.getLogger(Receipts.class);
-    /** Writes are gathered for this long, so that they share an entry. */
+    /** Acknowledgements are collected for this long, so that they share a log entry. */
     private static final long GATHER_NANOS = 10_000_000L;
 
     private static final long RETRY_NANOS = 200_000_000L;
-    /** For a minute at least. */
+    /** The retries of an acknowledgement last at least a minute. */
     private static final int ATTEMPTS = 300;
-    /** A command that the leader has refused never runs here, so the oldest are forgotten. */
+    /**
+     * The oldest relayed commands are evicted beyond this limit, because a command that the leader has rejected is
+     * never applied on this node.
+     */
     private static final int MOST_RELAYED = 1 << 15;
 
-    /** By then a reply has usually left the process, and this node has run its command. Neither may ever happen. */
+    /**
+     * How long a stopping node expects an acknowledgement after a reply was written. By then the reply has usually been
+     * sent and its command applied, but either event may never happen.
+     */
     private static final long COMING_NANOS = 200_000_000L;
 
     private final Stage stage;
     private final LongSupplier clock;
     private final Supplier<Client> clients;
-    /** Of commands that the leader has answered before they ran here: by their place in the log if they wait, else by origin. */
+    /**
+     * The acknowledgements of commands that the leader answered before this node applied them. The key is the log
+     * position of a blocked command, and otherwise the command's origin.
+     */
     private final Map<Object, Receipt> relayed = new LinkedHashMap<>();
 
     private List<Receipt> gathered = new ArrayList<>();
 
-    /** How many are complete, and neither applied nor given up. Thread-safe. */
+    /** The number of acknowledgements that are ready but neither applied nor given up. Thread-safe. */
     private final AtomicInteger open = new AtomicInteger();
-    /** Until when another may become complete. Thread-safe. */
+    /** The time until which another acknowledgement may become ready. Thread-safe. */
     private volatile long comingUntil;
 
-    /** What is known of one command. */
+    /** The state of one command's delivery acknowledgement. */
     private final class Receipt implements DeliveryListener {
         private @Nullable Command write;
         private boolean isDelivered;
@@ -65,11 +76,11 @@ public final class Receipts {
     }
 
     /**
-     * Creates the object.
+     * Creates a sender with no pending acknowledgements.
      *
-     * @param stage the machine stage
-     * @param clock monotonic, in nanoseconds
-     * @param clients opens a client with all rights
+     * @param stage the state machine thread
+     * @param clock returns monotonic time in nanoseconds
+     * @param clients opens a client with all permissions
      */
     public Receipts(Stage stage, LongSupplier clock, Supplier<Client> clients) {
         this.stage = stage;
@@ -78,7 +89,9 @@ public final class Receipts {
         this.clients = clients;
     }
 
-    /** Returns the receipt for the command that ran last, which this node answers; null if it wants none. */
+    /**
+     * Returns the listener for the delivery of the last command's reply; null if the command needs no acknowledgement.
+     */
     public @Nullable DeliveryListener of(CommandContext context) {
         if (context.receipt() == null) {
             return null;
@@ -88,7 +101,9 @@ public final class Receipts {
         return receipt;
     }
 
-    /** Returns the receipt for a command that the leader has answered, and that this node has yet to run. */
+    /**
+     * Returns the listener for the delivery of a reply that came from the leader before this node applied the command.
+     */
     public @Nullable DeliveryListener relayed(@Nullable CommandId waiting, @Nullable Origin sent) {
         Object command = waiting == null ? sent : waiting;
         if (command == null) {
@@ -102,7 +117,7 @@ public final class Receipts {
         return receipt;
     }
 
-    /** A command has run for the first time, and was not answered from that. */
+    /** Records the first run of a command whose reply this node does not take from that run. */
     public void ran(@Nullable Origin sent, boolean ended, CommandContext context) {
         Receipt receipt = sent == null ? null : relayed.remove(sent);
         if (receipt != null && ended) {
@@ -112,7 +127,7 @@ public final class Receipts {
         }
     }
 
-    /** A command that has waited has ended, and was not answered from that. */
+    /** Records the completion of a blocked command whose reply this node does not take from that run. */
     public void ended(CommandId waiting, CommandContext context) {
         Receipt receipt = relayed.remove(waiting);
         if (receipt != null) {
@@ -125,12 +140,12 @@ public final class Receipts {
         sendIfComplete(receipt);
     }
 
-    /** A reply that needs a receipt has been written to its connection. */
+    /** Records that a reply that needs an acknowledgement was written to its connection. */
     public void expectOne() {
         comingUntil = clock.getAsLong() + COMING_NANOS;
     }
 
-    /** Whether a node that stops now would leave one unsent. Thread-safe. */
+    /** Whether an acknowledgement would be lost if the node stopped now. Thread-safe. */
     public boolean areOwed() {
         return clock.getAsLong() - comingUntil < 0 || open.get() > 0;
     }

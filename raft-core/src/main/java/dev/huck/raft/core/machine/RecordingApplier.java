@@ -17,27 +17,27 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the one call that a machine makes for a command. The routing or replicated pass then runs what was recorded.
- * As nothing runs inside the machine's own call, its try blocks can't swallow what a function throws. Reused by one
- * thread.
+ * Records the single call that the state machine makes on its {@code Applier} for a command. The routing pass or the
+ * replicated pass then runs the recorded function. Because no function runs inside the state machine's own call, the
+ * state machine's try blocks can't swallow a function's exception. One thread reuses an instance.
  */
 public final class RecordingApplier implements Applier {
 
-    /** The call that was made. */
+    /** The {@code Applier} method that the state machine has called. */
     public enum Call {
-        /** None yet. */
+        /** No method has been called yet. */
         NONE,
-        /** One of the {@code write} methods. */
+        /** One of the {@code write} methods was called. */
         WRITE,
-        /** One of the {@code read} methods. */
+        /** One of the {@code read} methods was called. */
         READ,
-        /** {@code reply}. */
+        /** The {@code reply} method was called. */
         REPLY,
-        /** {@code replace}. */
+        /** The {@code replace} method was called. */
         REPLACE,
-        /** {@code prepare}. */
+        /** The {@code prepare} method was called. */
         PREPARE,
-        /** {@code takeOver}. */
+        /** The {@code takeOver} method was called. */
         TAKE_OVER
     }
 
@@ -55,12 +55,12 @@ public final class RecordingApplier implements Applier {
     private boolean isHere;
     private final Caller caller;
 
-    /** For the replicated pass, which knows no caller. */
+    /** Creates an applier for committed commands, whose client is unknown. */
     public RecordingApplier() {
         this(Caller.NONE);
     }
 
-    /** For the commands of one connection. */
+    /** Creates an applier that routes the commands of one connection. */
     public RecordingApplier(Caller caller) {
         this.caller = caller;
     }
@@ -110,7 +110,10 @@ public final class RecordingApplier implements Applier {
         return reader;
     }
 
-    /** The arguments for the handler; usually the command that the machine was called with. */
+    /**
+     * Returns the arguments for the recorded handler, which are usually the command that the state machine was called
+     * with.
+     */
     @Nullable
     public Command command() {
         return command;
@@ -121,17 +124,17 @@ public final class RecordingApplier implements Applier {
         return reply;
     }
 
-    /** Whether the recorded write may wait for others. */
+    /** Whether the recorded write may block. */
     public boolean mayWait() {
         return mayWait;
     }
 
-    /** Whether the recorded read runs on this node, at high consistency. */
+    /** Whether the recorded read must run on this node, at high consistency. */
     public boolean isHere() {
         return isHere;
     }
 
-    /** Finds the command that is handled in place of this one. */
+    /** Returns the recorded task that computes the command to execute in place of the original command. */
     @Nullable
     public Callable<Command> preparation() {
         return preparation;
@@ -153,7 +156,7 @@ public final class RecordingApplier implements Applier {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // as above
+    @SuppressWarnings("unchecked") // the result is only passed from one function to the other
     public <R> void read(Query<R> ask, Responder<R> respond) {
         note(Call.READ);
         query = (Query<Object>) ask;
@@ -199,7 +202,7 @@ public final class RecordingApplier implements Applier {
         preparation = work;
     }
 
-    /** Takes the connection over. */
+    /** Returns the recorded function that takes the connection over for another protocol. */
     @Nullable
     public Function<ByteConnection, ByteHandler> opener() {
         return opener;

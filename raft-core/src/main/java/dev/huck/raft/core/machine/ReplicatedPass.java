@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs committed commands, and decides what an exception means: a result that is the same on every node, or a state
- * that can't be trusted. Nothing here may depend on whether a client is connected.
+ * Runs committed writes on the state machine, and classifies an exception either as a deterministic error reply or as a
+ * fault that makes the state untrustworthy. The behaviour must not depend on whether the command's client is connected
+ * to this node.
  */
 public final class ReplicatedPass {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicatedPass.class);
@@ -26,27 +27,29 @@ public final class ReplicatedPass {
     private boolean repliesAnyway;
 
     /**
-     * From now on creates replies even without a receiver, to find out whether a machine only seems to differ because
-     * it is written in the other form.
+     * Makes this executor build replies even for commands without a client. The replies show whether a divergence is
+     * caused only by one state machine using a command table and the other not.
      */
     public void replyAnyway() {
         repliesAnyway = true;
     }
 
-    /** Of a command that was routed on another node: what this pass finds itself writes the reply. */
+    /**
+     * A marker for a write that another node has routed: the responder that the state machine supplies at apply time
+     * writes the reply.
+     */
     public static final Responder<Object> OWN_RESPONDER = (reply, result) -> {
         throw new AssertionError("never called");
     };
 
     /**
-     * Runs one command and writes its reply.
+     * Runs one committed write and writes its reply.
      *
-     * @param machine the machine
-     * @param command from the entry's own bytes
-     * @param context the command's position
-     * @param routed the responder of the routing pass; null if there was none
-     * @param reply begun; may have no receiver
-     * @throws MachineFault if the state is suspect
+     * @param command the command, as decoded from the log entry
+     * @param context the context, positioned at the command
+     * @param routed the responder from the routing pass; null if this node did not route the command
+     * @param reply the reply writer, already begun; it may have no client
+     * @throws MachineFault if the state machine has failed and its state can't be trusted
      */
     public void run(
             Machine machine,
@@ -91,7 +94,7 @@ public final class ReplicatedPass {
             reply.replace(Faults.inWrite(command, context.index(), e));
             return;
         } catch (Throwable e) {
-            // Errors and I/O: the cause is outside of the state, so other nodes may not fail.
+            // An Error or I/O exception has its cause outside the state, so other nodes may not fail.
             throw new MachineFault(e);
         }
         Responder<Object> responder = routed == null || routed == OWN_RESPONDER ? applier.responder() : routed;
@@ -102,7 +105,7 @@ public final class ReplicatedPass {
             responder.respond(reply, result);
         } catch (Throwable e) {
             if (routed == null && reply.isHeard() && e instanceof VirtualMachineError) {
-                // All nodes keep this reply for retries, and not all of them need be out of memory.
+                // All nodes store this session reply for retries, and the other nodes may not be out of memory.
                 throw new MachineFault(e);
             }
             reply.replace(Faults.inReply(command, e));
@@ -121,12 +124,11 @@ public final class ReplicatedPass {
     }
 
     /**
-     * Lets the machine do what is due.
+     * Runs the state machine's tick if the tick is due.
      *
-     * @param machine the machine
-     * @param context of the entry's command
-     * @return false if it failed; then its state is still the same on every node
-     * @throws MachineFault if the state is suspect
+     * @param context the context, positioned at the tick command
+     * @return false if the tick threw a deterministic exception; the state is then still the same on every node
+     * @throws MachineFault if the state machine has failed and its state can't be trusted
      */
     boolean tick(Machine machine, CommandContext context) throws MachineFault {
         try {

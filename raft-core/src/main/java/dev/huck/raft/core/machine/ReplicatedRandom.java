@@ -3,8 +3,9 @@ package dev.huck.raft.core.machine;
 import java.util.random.RandomGenerator;
 
 /**
- * Random numbers that are the same on every node, whatever its JDK. The algorithms for bounds and scaling are spelled
- * out here, as the JDK's may change between releases. A SplitMix64 sequence, created for each command that asks for it.
+ * A random generator that produces the same numbers on every node, whatever the node's JDK. The algorithms for bounds
+ * and scaling are implemented here, because the JDK's algorithms may change between releases. Each command that needs
+ * random numbers gets its own SplitMix64 sequence.
  */
 final class ReplicatedRandom implements RandomGenerator {
     private static final long GAMMA = 0x9E3779B97F4A7C15L;
@@ -44,7 +45,7 @@ final class ReplicatedRandom implements RandomGenerator {
 
     @Override
     public double nextGaussian() {
-        // Polar method. StrictMath, as Math may differ in the last bit between machines.
+        // The polar method. It uses StrictMath, because Math may differ in the last bit between computers.
         while (true) {
             double x = 2 * nextDouble() - 1;
             double y = 2 * nextDouble() - 1;

@@ -14,7 +14,10 @@ import java.io.InterruptedIOException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Captures the machine on its own stage, and saves the capture on another one, as that may take long. */
+/**
+ * Captures a snapshot on the state machine thread, and writes the snapshot to disk on another thread, because writing
+ * may take long.
+ */
 public final class SnapshotTaker {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
 
@@ -30,7 +33,7 @@ public final class SnapshotTaker {
         this.replicator = replicator;
     }
 
-    /** Called on the machine stage, between two entries. */
+    /** Captures the current state and starts saving it. Called on the state machine thread, between two entries. */
     public void capture() {
         Snapshot captured;
         try {
@@ -72,8 +75,8 @@ public final class SnapshotTaker {
     }
 
     /**
-     * A snapshot that reads the live state must be written before the next command. So write it to memory, which is
-     * faster than the disk.
+     * Copies a snapshot that reads the live state into memory. Such a snapshot must be written before the next command
+     * runs, and memory is faster than the disk.
      */
     private static Snapshot written(Snapshot live) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();

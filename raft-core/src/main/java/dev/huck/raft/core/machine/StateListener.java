@@ -2,7 +2,7 @@ package dev.huck.raft.core.machine;
 
 /** Is notified on the state machine thread when the replicated state changes. */
 public interface StateListener {
-    /** Called when an entry was applied, or when the state has become suspect or was replaced. */
+    /** Called when an entry was applied, or when the state was taken out of service or replaced. */
     void changed();
 
     /** Called when a new state machine instance has replaced the old instance. */

@@ -22,19 +22,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The subscribers on this node: clients that subscribe to channels, and those that watch all commands. Messages are in the
- * log, so all nodes pass them on in the same order. Machine stage only.
+ * The registry of this node's pub/sub subscribers and {@code MONITOR} clients. Published messages are in the log, so
+ * all nodes deliver them in the same order. State machine thread only.
  */
 public final class Subscriptions {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
-    /** What a client can subscribe to. Each kind has names of its own. */
+    /** The types of subscription. Each type has its own namespace. */
     public enum Kind {
-        /** Channels. */
+        /** A subscription to a channel. */
         CHANNEL("subscribe", "message"),
-        /** Patterns of their names. */
+        /** A subscription to all channels whose names match a pattern. */
         PATTERN("psubscribe", "pmessage"),
-        /** Channels of Redis Cluster's shards. Huck has one shard. */
+        /** A subscription to a Redis Cluster shard channel. Huck has one shard. */
         SHARD("ssubscribe", "smessage");
 
         public final String subscribed;
@@ -48,34 +48,43 @@ public final class Subscriptions {
         }
     }
 
-    /** What clients of Redis Sentinel call this cluster's leader: the name in Sentinel's own configuration file. */
+    /**
+     * The master name by which Redis Sentinel clients ask for this cluster's leader. It is the name in Sentinel's
+     * sample configuration file.
+     */
     public static final String MASTER = "mymaster";
 
-    /** Takes messages. */
+    /** A connection that receives pub/sub messages or {@code MONITOR} lines. */
     public interface Subscriber {
         /**
-         * A message has been published.
+         * Delivers a published message.
          *
-         * @param kind why this subscriber gets it
-         * @param name the pattern or channel that it subscribes to
+         * @param kind the type of the subscription that matched
+         * @param name the channel or pattern of the subscription that matched
          */
         void receive(Kind kind, ByteBuffer name, Message message);
 
-        /** Some messages can't be had any more. */
+        /** Reports that this subscriber has missed messages, which can't be recovered. */
         void missed();
 
-        /** For a monitor: one of this node's clients has sent a command. */
+        /** Delivers a {@code MONITOR} line that describes a command of one of this node's clients. */
         void saw(String line);
     }
 
     private final Map<Kind, Map<ByteBuffer, Set<Subscriber>>> all = new LinkedHashMap<>();
     private final Map<ByteBuffer, Glob> patterns = new HashMap<>();
     private final Set<Subscriber> monitors = new LinkedHashSet<>();
-    /** In this process, so they count as no clients. */
+    /** The in-process listeners of each channel. They are not counted as subscribers. */
     private final Map<ByteBuffer, List<MessageListener>> listeners = new HashMap<>();
-    /** The last entry of which all messages have been passed on; it is seen again when the machine is rebuilt. */
+    /**
+     * The index of the last entry whose messages are all delivered. A rebuild applies entries again, and their messages
+     * must not be delivered twice.
+     */
     private long passed;
-    /** The entry after that: how many of its messages have been passed on, and how many were seen in this attempt. */
+    /**
+     * The number of delivered messages of the next entry, and the number of its messages that the current attempt to
+     * apply it has published.
+     */
     private int begun;
 
     private int seen;
@@ -86,7 +95,7 @@ public final class Subscriptions {
         }
     }
 
-    /** The bytes of a name. */
+    /** Returns a copy of the bytes of a channel name or pattern. */
     public static byte[] bytes(ByteBuffer name) {
         byte[] bytes = new byte[name.remaining()];
         name.duplicate().get(bytes);
@@ -133,7 +142,7 @@ public final class Subscriptions {
         }
     }
 
-    /** A committed command has published a message. */
+    /** Delivers a message that a committed command has published, unless the message was delivered before a rebuild. */
     public void publish(long index, Message message) {
         if (index <= passed || ++seen <= begun) {
             return;
@@ -163,10 +172,10 @@ public final class Subscriptions {
     }
 
     /**
-     * Another node leads. Clients of Redis Sentinel subscribe to this.
+     * Publishes {@code +switch-master} after a leader change, for Redis Sentinel clients.
      *
-     * @param before the last leader's address; null if none was known
-     * @param now the new one's
+     * @param before the previous leader's address; null if no leader was known
+     * @param now the new leader's address
      */
     public void switched(@Nullable HostPort before, HostPort now) {
         HostPort from = before == null ? now : before;
@@ -175,7 +184,7 @@ public final class Subscriptions {
                 "+switch-master".getBytes(StandardCharsets.US_ASCII), text.getBytes(StandardCharsets.UTF_8), false));
     }
 
-    /** All commands of an entry have run. */
+    /** Records that all commands of an entry have run. */
     public void applied(long index) {
         seen = 0;
         if (index > passed) {
@@ -185,10 +194,10 @@ public final class Subscriptions {
     }
 
     /**
-     * The machine was restored from a snapshot. If that is newer, its messages are not known here, so those who listen are
-     * disconnected, to tell them that they have missed some.
+     * Handles the restoration of a snapshot. If the snapshot skips entries, their messages are unknown on this node, so
+     * all subscribers are disconnected to show that they have missed messages.
      *
-     * @param index the last entry that it covers
+     * @param index the index of the last entry that the snapshot covers
      */
     public void restarted(long index) {
         seen = 0;
@@ -203,7 +212,10 @@ public final class Subscriptions {
         }
     }
 
-    /** Returns how many subscribers of this node would get a message. */
+    /**
+     * Returns how many of this node's subscribers would receive a message on the channel, including pattern
+     * subscribers.
+     */
     public int count(byte[] channel, boolean sharded) {
         int[] count = {subscribers(sharded ? Kind.SHARD : Kind.CHANNEL, ByteBuffer.wrap(channel))};
         if (!sharded) {
@@ -212,7 +224,7 @@ public final class Subscriptions {
         return count[0];
     }
 
-    /** Returns the number of subscribers of a channel or pattern itself. */
+    /** Returns the number of subscribers of exactly this channel or pattern. */
     public int subscribers(Kind kind, ByteBuffer name) {
         return of(kind).getOrDefault(name, Set.of()).size();
     }
@@ -222,7 +234,7 @@ public final class Subscriptions {
         return new ArrayList<>(of(kind).keySet());
     }
 
-    // ---- all commands
+    // ---- MONITOR
 
     public boolean isMonitored() {
         return !monitors.isEmpty();
@@ -236,7 +248,7 @@ public final class Subscriptions {
         monitors.remove(monitor);
     }
 
-    /** One of this node's clients has sent a command. */
+    /** Sends a line that describes a client's command to all {@code MONITOR} clients. */
     public void sent(String line) {
         monitors.forEach(monitor -> monitor.saw(line));
     }

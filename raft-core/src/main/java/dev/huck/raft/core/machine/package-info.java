@@ -1,2 +1,5 @@
-/** Applies committed entries, and captures, restores and compares the state. Knows nothing of clients or consensus. */
+/**
+ * The replicated state that snapshots contain, and the deterministic execution of committed commands on that state.
+ * This package knows neither connections nor consensus.
+ */
 package dev.huck.raft.core.machine;

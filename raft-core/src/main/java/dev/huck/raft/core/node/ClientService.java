@@ -27,24 +27,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Assembles what serves a node's clients, independently of what replicates: the machine, the commands and the
- * connections.
+ * Assembles the engine-independent part of a node: the state machine, the built-in commands and the client connections.
  */
 public final class ClientService implements MachineFactory {
     private final Host host;
     private final Supplier<? extends Machine> machines;
     private final SnapshotFiles snapshots;
     private final Runnable shutdown;
-    // Set while the node is constructed, and read by other threads through a final field of it.
+    // Set while the node is constructed. Other threads see the value because they reach it through a final field of the
+    // node.
     private @Nullable ServerWiring wiring;
 
     /**
-     * Creates a service that is not open yet.
+     * Creates a service that serves no clients until {@link #open} is called.
      *
-     * @param host the process
-     * @param machines creates new machines
-     * @param snapshots of the machine
-     * @param shutdown stops the node; does not wait
+     * @param host the resources that the whole process shares
+     * @param machines creates new state machine instances
+     * @param snapshots the stored snapshots of the state machine
+     * @param shutdown starts stopping the node, without waiting for the end
      */
     public ClientService(Host host, Supplier<? extends Machine> machines, SnapshotFiles snapshots, Runnable shutdown) {
         this.shutdown = shutdown;
@@ -74,48 +74,47 @@ public final class ClientService implements MachineFactory {
     }
 
     /**
-     * A client has connected.
+     * Creates the handler for a new client connection.
      *
-     * @param connection takes the replies
-     * @return takes the commands
+     * @param connection receives the replies
+     * @return the handler that receives the connection's commands
      */
     public Session connected(ClientConnection connection) {
         return new ClientCommands(connection, context(), machine());
     }
 
-    /** @return a new client in this process */
+    /** Opens an in-process client with all permissions. */
     public Client client() {
         return new LocalClient(context(), machine());
     }
 
     /**
-     * Opens a client for a connection of another protocol.
+     * Opens an in-process client that acts for a connection of another protocol, such as HTTP.
      *
-     * @param remote the address of the connection's client
-     * @return the client
+     * @param remote the address of that connection's client
      */
     public Client client(String remote) {
         return new LocalClient(context(), machine(), remote);
     }
 
-    /** Passes the messages of a channel on; ends that when the result is run. */
+    /** Subscribes an in-process listener to a channel, and returns an action that unsubscribes the listener. */
     public Runnable listen(String channel, MessageListener listener) {
         return context().audience().listen(channel, listener);
     }
 
-    /** Whether somebody may run a command. */
+    /** Whether the given credentials permit a command. */
     public boolean may(String remote, String user, String password, Command command) {
         try (LocalClient client = new LocalClient(context(), machine(), remote)) {
             return client.may(user, password, command);
         }
     }
 
-    /** Statistics about clients. */
+    /** Returns the statistics about clients. */
     public ClientCounters counters() {
         return context().counters();
     }
 
-    /** Why the machine can't be trusted; null if it can. */
+    /** Returns the error reply for clients while the state machine is out of service; null while it is in service. */
     @Nullable
     public String suspect() {
         return machine().suspect();

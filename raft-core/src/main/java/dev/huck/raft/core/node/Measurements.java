@@ -17,8 +17,8 @@ import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
 /**
- * The one list of a node's metrics: names, types and meanings. Those that etcd has too mean the same here. {@code INFO} shows
- * most values under older names.
+ * Defines all metrics of a node: their names, types and help texts. A metric that etcd also has means the same as in
+ * etcd. {@code INFO} shows most of the values under older names.
  */
 public final class Measurements {
     private static final List<Definition> ALL = List.of(
@@ -54,7 +54,7 @@ public final class Measurements {
                     "snapshot_index",
                     "The last entry that the newest snapshot covers.",
                     now -> now.status.snapshotIndex()),
-            // how long things take
+            // latencies
             histogram(
                     "log_sync_duration_seconds",
                     "How long the disk takes to sync the log.",
@@ -67,7 +67,7 @@ public final class Measurements {
                     "command_duration_seconds",
                     "From the arrival of a client's command at this node until its reply leaves.",
                     Reading::commands),
-            // the other members
+            // peers
             histogram(
                     "peer_round_trip_seconds",
                     "On the leader, how long a heartbeat takes to a member and back.",
@@ -131,7 +131,7 @@ public final class Measurements {
             counter("snapshot_received_bytes", "Bytes of snapshots received.", "snapshot_bytes_received"),
             gauge("disk_used_bytes", "The size of the node's directory.", now -> now.count("disk_used_bytes")),
             gauge("disk_free_bytes", "Free space on its disk.", now -> now.count("disk_free_bytes")),
-            // what should stay 0
+            // health
             gauge("ready", "Whether /readyz would send clients here.", now -> flag(now.ready)),
             counter("machine_failures", "How often the machine failed and had to be rebuilt.", "machine_failures"),
             counter("divergences", "How often nodes were found to have different states.", "divergences"),
@@ -148,10 +148,10 @@ public final class Measurements {
     private final Cluster cluster;
     private final ClientCounters clients;
 
-    /** How a metric is read. */
+    /** The name, type and help text of a metric, and the function that reads its samples. */
     private record Definition(String name, Metric.Type type, String help, Function<Reading, List<Sample>> samples) {}
 
-    /** All values at one moment. */
+    /** The sources of all metric values, captured at one moment. */
     private record Reading(
             Metrics metrics,
             Cluster cluster,
@@ -168,7 +168,7 @@ public final class Measurements {
             return counts.getOrDefault(name, 0L);
         }
 
-        /** Returns one sample for each counter whose name begins like this. */
+        /** Returns one sample for each counter whose name starts with the prefix. */
         List<Sample> counted(String prefix, String label) {
             List<Sample> samples = new ArrayList<>();
             counts.forEach((name, count) -> {
@@ -186,7 +186,7 @@ public final class Measurements {
             return samples;
         }
 
-        /** Returns one sample for each other member, if this node leads. */
+        /** Returns one sample for each other member if this node is the leader, and otherwise no samples. */
         List<Sample> others(BiFunction<MemberInfo, Map<String, String>, Sample> read) {
             return status.members().stream()
                     .filter(member -> leads() && member.storeId() != status.storeId())
@@ -194,7 +194,10 @@ public final class Measurements {
                     .toList();
         }
 
-        /** The whole log if the member has never told. */
+        /**
+         * Returns the number of committed entries that a member has not applied; all of them if the member has never
+         * reported its applied index.
+         */
         long lag(MemberInfo member) {
             return Math.max(0, status.commitIndex() - member.appliedIndex().orElse(0));
         }
@@ -206,7 +209,7 @@ public final class Measurements {
         this.clients = clients;
     }
 
-    /** Thread-safe. */
+    /** Returns the current values of all metrics. Thread-safe. */
     public List<Metric> read(boolean ready) {
         Reading now = new Reading(metrics, cluster, clients, cluster.status(), cluster.metrics(), ready);
         return ALL.stream()

@@ -6,7 +6,10 @@ import dev.huck.raft.core.replica.EventLoop;
 import dev.huck.raft.core.session.Clients;
 import java.util.function.Supplier;
 
-/** What a node holds in memory beside its core, for tests that run it in one thread and check it. */
+/**
+ * Exposes the memory that a node holds outside the consensus core, for invariant checks in tests that run the node on
+ * one thread.
+ */
 public record NodeMemory(Budget budget, EventLoop loop, Supplier<Clients> replicated) implements NodeView {
 
     @Override

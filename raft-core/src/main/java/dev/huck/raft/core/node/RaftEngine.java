@@ -18,10 +18,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
-/** The engine {@code raft}: Raft, following its dissertation and etcd. */
+/**
+ * The provider of the default engine, named {@code raft}. It implements Raft as described in Ongaro's dissertation and
+ * as done by etcd.
+ */
 public final class RaftEngine implements Engine {
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Creates the engine; called by {@link java.util.ServiceLoader}. */
     public RaftEngine() {}
 
     @Override
@@ -29,13 +32,16 @@ public final class RaftEngine implements Engine {
         return "raft";
     }
 
-    /** Also true if parts are missing: {@link #open} reports that. */
+    /** Also returns true if only some of the node's files exist; {@link #open} reports the missing files. */
     @Override
     public boolean existsIn(Path directory) {
         return Stream.of("node", LogFolder.NAME, "snapshots").anyMatch(name -> Files.exists(directory.resolve(name)));
     }
 
-    /** Other engines need this module too, for what clients meet. So it is a log store that says that this one is wanted. */
+    /**
+     * Other engines also need this module, for its client-facing server. So only a durable log store on the path shows
+     * that the application wants this engine.
+     */
     @Override
     public boolean isComplete() {
         return Providers.all(LogStoreProvider.class).stream().anyMatch(LogStoreProvider::isDurable);

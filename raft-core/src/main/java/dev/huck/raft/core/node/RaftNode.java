@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running node: opens and closes it, and implements its API. The work is done by the {@link EventLoop}. */
+/**
+ * A running node of the Raft engine. This class opens and closes the node and implements its API; the {@link EventLoop}
+ * does the work.
+ */
 public final class RaftNode extends ServingNode {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
@@ -42,15 +45,13 @@ public final class RaftNode extends ServingNode {
     private final EventLoop loop;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final AtomicBoolean ending = new AtomicBoolean();
-    /** Made in advance, as there may be no memory for it when it is needed. */
+    /** Allocated in advance, because the heap may be full when the node has to stop. */
     private final Consumer<@Nullable HuckException> release = this::release;
 
     /**
-     * Opens a node.
+     * Opens the data directory, recovers the node's state and starts the node.
      *
-     * @param environment the node's environment
-     * @param options its options
-     * @param machines creates new machines
+     * @param machines creates new state machine instances
      * @return the running node
      */
     public static RaftNode open(Environment environment, Options options, Supplier<? extends Machine> machines) {
@@ -60,7 +61,7 @@ public final class RaftNode extends ServingNode {
             String address = advertised(options, opened.transport);
             Restore.ifWanted(environment, options, address, machines);
             opened.file = NodeFile.open(environment.disk());
-            // Before anything is written, so that a missing log store leaves the directory unchanged.
+            // The log is opened before anything is written, so that a missing log store leaves the directory unchanged.
             opened.log = StartingLog.open(environment, opened.file, options.durability());
             NodeRecord before = opened.file.record();
             if (environment.forgetsLog()) {
@@ -91,7 +92,7 @@ public final class RaftNode extends ServingNode {
         }
     }
 
-    /** What must be closed if opening fails halfway. */
+    /** The resources that must be closed if opening the node fails halfway. */
     private static final class Opened {
         @Nullable
         Transport transport;
@@ -108,7 +109,7 @@ public final class RaftNode extends ServingNode {
             close(file);
         }
 
-        /** Errors are only logged: the user is told why the start failed. */
+        /** Only logs an error from closing, so that the user sees the original reason why the start failed. */
         private static void close(@Nullable AutoCloseable opened) {
             try {
                 if (opened != null) {
@@ -181,17 +182,23 @@ public final class RaftNode extends ServingNode {
         return loop.cluster().status().role() == Role.LEADER;
     }
 
-    /** @return the core, for tests that run the node in one thread */
+    /** Returns the consensus core, for tests that run the node on one thread. */
     public Raft raft() {
         return loop.raft();
     }
 
-    /** @return whether the core threw in the middle of a turn, so that its state is inconsistent */
+    /**
+     * Whether the consensus core threw an exception during an event-loop iteration, which leaves its state
+     * inconsistent.
+     */
     public boolean isBroken() {
         return loop.isBroken();
     }
 
-    /** @return what the node holds in memory beside its core, for tests that run it in one thread */
+    /**
+     * Returns a view of the memory that the node holds outside the consensus core, for tests that run the node on one
+     * thread.
+     */
     public NodeView memory() {
         return new NodeMemory(host.budget(), loop, clients::replicated);
     }
@@ -224,7 +231,10 @@ public final class RaftNode extends ServingNode {
         return closed();
     }
 
-    /** Stops at once, as if the process had died: transfers no leadership and answers nothing more. For tests. */
+    /**
+     * Stops the node at once, as if the process had died: it transfers no leadership and sends no more replies. For
+     * tests.
+     */
     public void kill() {
         fail(new HuckException.Stopped("ERR the node was killed"));
     }
@@ -239,12 +249,15 @@ public final class RaftNode extends ServingNode {
         try {
             loop.stop(this::end);
         } catch (RuntimeException | Error e) {
-            end(e); // The loop does not begin to stop a second time.
+            end(e); // The event loop does not start stopping a second time.
             throw e;
         }
     }
 
-    /** Closes what the process has once. Takes what kept the loop from closing its parts, if anything. */
+    /**
+     * Closes the process-wide resources, at most once. The argument is the exception that prevented the event loop from
+     * closing, or null.
+     */
     private void end(@Nullable Throwable trouble) {
         if (!ending.compareAndSet(false, true)) {
             return;
@@ -254,7 +267,7 @@ public final class RaftNode extends ServingNode {
         } catch (RuntimeException | Error e) {
             fail(e);
         } finally {
-            // Even if the node was asked to stop, the last sync may have failed.
+            // Even if the node was asked to stop, the last sync of the log may have failed.
             Throwable cause = failure();
             finish(problem(cause == null ? trouble : cause), release);
         }

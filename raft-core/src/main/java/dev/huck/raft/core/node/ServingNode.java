@@ -32,22 +32,25 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What the program and the transport ask of a node, as far as it is the same with every engine. An engine starts and stops it. */
+/**
+ * The part of a node's API and failure handling that is the same for every engine. An engine's subclass starts and
+ * stops the node.
+ */
 public abstract class ServingNode implements Node, Gateway {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
-    /** How long a node that has run out of memory may take to stop in order. */
+    /** How long a node that has run out of memory may take to stop cleanly. */
     private static final long LAST_NANOS = 10_000_000_000L;
 
     private static final long SETTLING_NANOS = 1_000_000_000L;
 
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
-    /** Made in advance, as there may be no memory for it when it is needed. */
+    /** Allocated in advance, because the heap may be full when this exception is needed. */
     private final HuckException noMemory = new HuckException.StorageFailed(
             "ERR the node stopped: out of memory, with too little left to stop in order", new OutOfMemoryError());
 
     private volatile boolean isAborted;
-    /** Guards the following fields. Unlike a future, a monitor needs no memory for waiting and waking. */
+    /** Guards the following fields. Unlike a future, a monitor allocates no memory for waiting and notifying. */
     private final Object end = new Object();
 
     private @Nullable Throwable failure;
@@ -65,18 +68,22 @@ public abstract class ServingNode implements Node, Gateway {
     protected abstract Cluster cluster();
 
     /**
-     * Transfers leadership, finishes commands in progress, and stops. Does not wait.
+     * Starts a graceful shutdown: transfers leadership, finishes the commands in progress, and stops. Does not wait for
+     * the end.
      *
      * @return {@link #closed()}
      */
     public abstract CompletionStage<Void> shutdown();
 
-    /** Stops at once and acknowledges nothing more, because of a failure. Any thread, any number of times; does not wait. */
+    /**
+     * Stops the node at once after a failure, without acknowledging anything more. Any thread may call this method, any
+     * number of times; it does not wait for the end.
+     */
     protected abstract void abort(Throwable cause);
 
     /**
-     * Returns the address at which others reach a node. It may listen on a wildcard address, but can't be reached at one. Its
-     * address must also fit into messages.
+     * Returns the address that the node advertises to other nodes. Rejects a wildcard address, at which the node can
+     * listen but can't be reached, and an address that is too long for peer messages.
      */
     protected static String advertised(Options options, Transport transport) {
         String address = options.advertise().orElse(transport.address());
@@ -95,7 +102,7 @@ public abstract class ServingNode implements Node, Gateway {
         return address;
     }
 
-    // ---- for the transport
+    // ---- methods for the transport
 
     @Override
     public Client client(String remote) {
@@ -117,7 +124,7 @@ public abstract class ServingNode implements Node, Gateway {
         return clients().may(remote, user, password, command);
     }
 
-    // ---- for the program
+    // ---- methods for the application
 
     @Override
     public Client client() {
@@ -176,7 +183,7 @@ public abstract class ServingNode implements Node, Gateway {
         return cluster().shrinkLog();
     }
 
-    // ---- the end
+    // ---- stopping
 
     @Override
     public void awaitClose() throws InterruptedException {
@@ -207,7 +214,10 @@ public abstract class ServingNode implements Node, Gateway {
         }
     }
 
-    /** Returns what failed, if anything. Needs no memory, and does not wait for ever for a node that has none. */
+    /**
+     * Waits until the node has stopped, and returns the failure, if any. Allocates no memory, and gives up after a
+     * timeout if the node is out of memory.
+     */
     private @Nullable HuckException awaitEnd() throws InterruptedException {
         synchronized (end) {
             while (!hasEnded) {
@@ -221,10 +231,13 @@ public abstract class ServingNode implements Node, Gateway {
         }
     }
 
-    /** Returns the handler for failures of stages. One that happens before the node exists is delivered once it does. */
-    @SuppressWarnings("FutureReturnValueIgnored") // nothing follows it
+    /**
+     * Returns the handler for uncaught failures of the node's threads. A failure that occurs before the node exists is
+     * delivered once the node exists.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // no caller needs the resulting future
     protected static Consumer<Throwable> failuresOf(CompletableFuture<? extends ServingNode> opened) {
-        // A future needs memory even to be asked, and would swallow what the node throws.
+        // Even querying a future allocates memory, and a future would swallow an exception that the node throws.
         AtomicReference<@Nullable ServingNode> known = new AtomicReference<>();
         opened.thenAccept(known::set);
         return cause -> {
@@ -238,9 +251,9 @@ public abstract class ServingNode implements Node, Gateway {
     }
 
     /**
-     * Something failed for good: stops at once and acknowledges nothing more. Thread-safe.
+     * Handles a fatal failure: stops the node at once, without acknowledging anything more. Thread-safe.
      *
-     * @throws OutOfMemoryError if there is no memory to stop with; call it again
+     * @throws OutOfMemoryError if there is too little memory to stop; the caller should then call this method again
      */
     protected final void fail(Throwable thrown) {
         Throwable cause = Reserve.unwrap(thrown);
@@ -257,7 +270,7 @@ public abstract class ServingNode implements Node, Gateway {
         }
     }
 
-    /** Stopping can't be repeated if it fails halfway, so it only begins with some memory. */
+    /** Frees memory before stopping begins, because a stop that fails halfway can't be repeated. */
     private void makeRoom() {
         if (isAborted) {
             Reserve.release();
@@ -266,7 +279,7 @@ public abstract class ServingNode implements Node, Gateway {
         try {
             Reserve.requireRoom();
         } catch (OutOfMemoryError e) {
-            // The thread that fills the heap may not have failed yet, and would take the reserve too.
+            // The thread that is filling the heap may not have failed yet, and would use up the reserve too.
             LockSupport.parkNanos(SETTLING_NANOS);
             Reserve.release();
             if (!isAborted) {
@@ -275,10 +288,10 @@ public abstract class ServingNode implements Node, Gateway {
         }
     }
 
-    /** Needs no memory. */
+    /** Records a failure without allocating memory. */
     private void note(Throwable cause) {
         synchronized (end) {
-            // A class whose initializer had no memory fails from then on, without saying why.
+            // A class whose initializer ran out of memory throws LinkageError from then on, which hides the real cause.
             if (failure == null || (failure instanceof LinkageError && cause instanceof OutOfMemoryError)) {
                 failure = cause;
             }
@@ -290,22 +303,22 @@ public abstract class ServingNode implements Node, Gateway {
         }
     }
 
-    /** Returns the first failure; null if there was none. */
+    /** Returns the node's first failure; null if nothing has failed. */
     protected final @Nullable Throwable failure() {
         synchronized (end) {
             return failure;
         }
     }
 
-    /** Completed when the node has stopped; exceptionally if something failed. */
+    /** Returns a future that completes when the node has stopped, exceptionally if the node has failed. */
     protected final CompletionStage<Void> closed() {
         return closed;
     }
 
     /**
-     * Runs the last steps of stopping, and reports the end even if they fail.
+     * Runs the last steps of stopping, and reports that the node has stopped even if these steps fail.
      *
-     * @param problem null if the node was asked to stop, and nothing failed
+     * @param problem the failure that stopped the node; null for a requested shutdown without a failure
      */
     protected final void finish(@Nullable HuckException problem, Consumer<@Nullable HuckException> steps) {
         HuckException told = problem;
@@ -332,12 +345,12 @@ public abstract class ServingNode implements Node, Gateway {
         }
     }
 
-    /** Logs why the node stops, if that is still possible. */
+    /** Logs why the node stops, ignoring any exception from the logger. */
     protected static void logFailure(Throwable cause) {
         try {
             log(cause);
         } catch (RuntimeException | Error unlogged) {
-            // The node must stop all the same. Whoever waits for that learns the cause.
+            // The node must stop regardless. The callers that wait for the stop still learn the cause.
         }
     }
 
@@ -349,7 +362,7 @@ public abstract class ServingNode implements Node, Gateway {
         } else if (cause instanceof HuckException.Stopped) {
             LOG.info("this node stops: {}", cause.getMessage());
         } else if (cause instanceof IOException || cause instanceof HuckException) {
-            // A full or broken disk: the message is enough for people.
+            // For a full or broken disk, the operator needs only the message.
             LOG.error("this node stops: {}", FileTrouble.describe(cause));
             LOG.debug("cause:", cause);
         } else {
@@ -357,7 +370,9 @@ public abstract class ServingNode implements Node, Gateway {
         }
     }
 
-    /** Returns what those are told who wait for the node; null if nothing failed. */
+    /**
+     * Converts a failure into the exception for the callers that wait for the node to stop; null if nothing has failed.
+     */
     protected final @Nullable HuckException problem(@Nullable Throwable thrown) {
         Throwable cause = thrown == null ? null : Reserve.unwrap(thrown);
         try {

@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Decides when the machine saves a snapshot, for an engine whose log asks for none itself. Thread-safe. */
+/**
+ * Decides when the state machine takes a snapshot, for an engine whose log does not request snapshots itself.
+ * Thread-safe.
+ */
 public final class SnapshotPlan {
     private final long everyBytes;
     private final ReplicatedMachine machine;
@@ -17,16 +20,16 @@ public final class SnapshotPlan {
     private boolean saving;
 
     /**
-     * Creates the object.
+     * Creates a scheduler that takes a snapshot whenever the log has grown by a fixed amount.
      *
-     * @param everyBytes how much the log may grow in between
+     * @param everyBytes the number of bytes by which the log may grow between two snapshots
      */
     public SnapshotPlan(long everyBytes, ReplicatedMachine machine) {
         this.everyBytes = everyBytes;
         this.machine = machine;
     }
 
-    /** The log has grown. */
+    /** Records the growth of the log in bytes, and starts a snapshot if the threshold is reached. */
     public synchronized void grown(int by) {
         bytes += by;
         if (bytes >= everyBytes && !saving) {
@@ -35,7 +38,7 @@ public final class SnapshotPlan {
         }
     }
 
-    /** Takes one now, or joins the one that is being written. */
+    /** Starts a snapshot unless a snapshot is already being written, and returns a future for the snapshot's index. */
     public synchronized CompletionStage<Long> take() {
         CompletableFuture<Long> done = new CompletableFuture<>();
         asked.add(done);
@@ -46,12 +49,12 @@ public final class SnapshotPlan {
         return done;
     }
 
-    /** The machine has saved one. */
+    /** Completes the pending snapshot requests after a snapshot was saved. */
     public void saved(LogPosition position) {
         end().forEach(each -> each.complete(position.index()));
     }
 
-    /** The machine could not save one. */
+    /** Fails the pending snapshot requests after a snapshot could not be saved. */
     public void abandoned(String reason) {
         end().forEach(each -> each.completeExceptionally(new HuckException.Rejected("ERR " + reason)));
     }

@@ -1,2 +1,2 @@
-/** Assembles a node, opens and closes it. */
+/** Assembles the server and the replica into a node, and starts and stops the node. */
 package dev.huck.raft.core.node;

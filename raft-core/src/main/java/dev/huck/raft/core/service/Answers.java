@@ -18,25 +18,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the operations in the connections' queues, in order, and sends the replies at the end of a turn. Machine stage only.
+ * Answers the operations in each connection's queue in order, and flushes the replies at the end of a batch. State
+ * machine thread only.
  */
 public final class Answers {
     private static final Logger LOG = LoggerFactory.getLogger(Answers.class);
 
-    /** Retrying would execute the command twice, so its client must be told. The reply itself is lost. */
+    /**
+     * The error for an executed write whose reply was too long to buffer. The client must learn of the execution,
+     * because a retry would execute the write twice.
+     */
     private static final String NO_ROOM_FOR_WRITE =
             "UNKNOWN the command was executed, but its reply was too long to keep while waiting for a slow command;"
                     + " check its effect before retrying";
 
     /**
-     * Bytes of replies, over all connections, after which they are flushed before the turn ends: no other limit counts
-     * them until then.
+     * When the unflushed replies of all connections exceed this many bytes, they are flushed before the batch ends. No
+     * other limit counts unflushed replies.
      */
     private static final long MOST_UNFLUSHED = 1 << 20;
 
     /**
-     * Bytes of replies in a turn, of one connection and in all, after which others have theirs: a thousand clients may ask for
-     * gigabytes at once, and a leader must not stand still meanwhile.
+     * The reply bytes that one connection, and all connections together, may flush in one batch before other work runs.
+     * A thousand clients may request gigabytes at once, and a leader must not stall meanwhile.
      */
     private static final long SHARE = ReplyQueue.FLUSHED_AT;
 
@@ -55,7 +59,7 @@ public final class Answers {
     private final HeldReplies<Operation> own = new HeldReplies<>(Operation::isDecided);
 
     private long unflushed;
-    /** Bytes of replies that this turn has flushed. */
+    /** The reply bytes flushed in the current batch. */
     private long flushed;
 
     /**
@@ -87,7 +91,7 @@ public final class Answers {
         this.receipts = receipts;
     }
 
-    /** Everything committed at this time is covered by this index. */
+    /** Records that all entries committed at the given time are at or below the given index. */
     void upToDate(long index, long at) {
         reads.freshness().proven(index, at);
         if (own.needsMoreThan(index)) {
@@ -96,25 +100,28 @@ public final class Answers {
         pending.requestRecheck();
     }
 
-    /** The machine instance was replaced. Commands that waited may have been answered in what it was restored from. */
+    /**
+     * Handles the replacement of the state machine instance. Blocked commands may have completed in the entries that
+     * the restored snapshot skips.
+     */
     void restarted() {
         reads.freshness().reset();
         dispatcher.missed();
         waiting.restarted();
     }
 
-    /** The node is stopping: commands that still wait for a leader were never sent. */
+    /** Fails the commands that wait for a leader or for their outcome, because the node is stopping. */
     void stop() {
         own.release(Long.MAX_VALUE, environment.nanoTime(), this::relay);
         dispatcher.stop();
         pending.forEachDeferred(dispatcher::dropHeldBack);
     }
 
-    /** The leader has answered, or says by an empty reply that the command waits for others. */
+    /** Handles the leader's reply to a forwarded command. An empty reply means that the command has blocked. */
     void relayed(Operation operation, long index, byte[] reply) {
         if (operation.state == State.WAITING && index > state.index() && ForwardedWrites.isAnsweredHere(operation)) {
             own.hold(operation, index, reply, environment.nanoTime());
-            replicator.refresh(); // An older leader would announce the commit only with its next heartbeat.
+            replicator.refresh(); // A leader of an older version announces the commit only with its next heartbeat.
         } else {
             relay(operation, index, reply);
         }
@@ -174,7 +181,7 @@ public final class Answers {
             }
             operation.state = State.DONE;
             if (answer(replies, operation)) {
-                operation.recorded = null; // It has been written, so its memory was never counted.
+                operation.recorded = null; // The reply was written at once, so it was never charged to the memory budget.
                 pop(replies);
             }
         }
@@ -189,7 +196,10 @@ public final class Answers {
         pending.touch(replies);
     }
 
-    /** Ends a write whose client {@linkplain Operation#isDeserted counts as gone}, before it is given anything. */
+    /**
+     * Fails a blocking write whose client {@linkplain Operation#isDeserted counts as disconnected}, before the write
+     * can pop an element.
+     */
     void desert(Operation write) {
         if (write.state == State.WAITING) {
             if (write.forward) {
@@ -197,13 +207,14 @@ public final class Answers {
             }
             dispatcher.dropHeldBack(write.replies);
             waiting.orphan(write);
-            dispatcher.fail(write, "ERR the client has left"); // It is disconnected in place of this.
+            dispatcher.fail(write, "ERR the client has left"); // The client is disconnected instead of getting this error.
         }
     }
 
     /**
-     * Removes the answered head of a connection's queue. Usually replies are flushed once per connection at the end of
-     * the turn, but earlier if there are too many bytes, on one connection or in total.
+     * Removes the answered operation at the head of a connection's queue. Replies are normally flushed once per
+     * connection at the end of the batch, but earlier if one connection or all connections have too many unflushed
+     * bytes.
      */
     void pop(ReplyQueue replies) {
         times.answered(replies.queue.head());
@@ -211,7 +222,7 @@ public final class Answers {
         wrote(replies);
     }
 
-    /** Sends a connection something that is no reply. */
+    /** Sends a connection a message that is not a reply, such as a pub/sub message. */
     void push(ReplyQueue replies, Consumer<ReplySink> message) {
         ReplySink sink = replies.sink();
         if (sink != null) {
@@ -225,7 +236,8 @@ public final class Answers {
         long waiting = replies.unflushedBytes();
         unflushed += waiting - replies.unflushed;
         replies.unflushed = waiting;
-        // A later reply may close the connection, and then it would be too late to ask when this one has been sent.
+        // Flush a reply that needs an acknowledgement at once: a later reply may close the connection, and then the
+        // send can't be tracked.
         if (waiting > ReplyQueue.FLUSHED_AT || replies.awaitsSending()) {
             flush(replies);
         } else if (unflushed > MOST_UNFLUSHED) {
@@ -242,14 +254,17 @@ public final class Answers {
         }
     }
 
-    /** Marks an operation that has run; its reply may have to wait for its turn. */
+    /**
+     * Marks an operation as executed. Its reply stays buffered until the earlier operations are answered, or becomes an
+     * error if memory is short.
+     */
     static void done(Operation operation) {
         RecordedReply recorded = operation.recorded;
         if (recorded != null && (recorded.isTooLong() || !operation.replies.recorded(recorded))) {
             operation.state = State.FAILED;
             operation.error = operation.kind == Kind.WRITE ? NO_ROOM_FOR_WRITE : Reads.NO_ROOM;
             operation.recorded = null;
-            // The client is told to check the effect, so its next reads must include it.
+            // The error tells the client to check the write's effect, so the client's next reads must see that write.
             operation.replies.highestIndexShown = Math.max(operation.replies.highestIndexShown, operation.index);
             return;
         }
@@ -257,9 +272,9 @@ public final class Answers {
     }
 
     /**
-     * Answers what can be answered, and sends the replies.
+     * Ends a batch: answers all operations that are ready, and flushes the replies.
      *
-     * @param moved whether the machine's position has changed, so that waiting reads may run
+     * @param moved whether the applied index has changed, so that deferred reads may be able to run
      */
     void endTurn(boolean moved) {
         if (!own.isEmpty()) {
@@ -285,7 +300,8 @@ public final class Answers {
                 head = replies.queue.head();
             }
             boolean goesOn = head != null && flushed >= share && replies.mayGoOn();
-            // Flush before writing the next connection's replies: all together might not fit into memory.
+            // Flush before writing the next connection's replies, because the replies of all connections might not fit
+            // into memory.
             replies.touched = false;
             unflushed -= replies.unflushed;
             times.pause();
@@ -301,17 +317,17 @@ public final class Answers {
             }
         }
         if (pending.removeProcessed(done)) {
-            inbox.accept(() -> {}); // Another turn.
+            inbox.accept(() -> {}); // Schedules another batch for the remaining connections.
         } else {
             unflushed = 0;
         }
         times.endTurn();
     }
 
-    /** Answers the head of a connection's queue if possible now. */
+    /** Answers the operation at the head of a connection's queue; returns false if the operation has to wait. */
     boolean answer(ReplyQueue replies, Operation head) {
         if (head.state == State.FAILED && head.isDeserted()) {
-            dispatcher.dropHeldBack(replies); // It was ended because its client leaves.
+            dispatcher.dropHeldBack(replies); // The command was failed because its client is leaving.
             flush(replies);
             replies.hangUp();
             return true;
@@ -354,7 +370,10 @@ public final class Answers {
         };
     }
 
-    /** The reply to an operation has been written to its connection, unless it is an orphan. */
+    /**
+     * Arranges the delivery acknowledgement for a reply that was written to its connection, unless the operation is
+     * orphaned.
+     */
     void written(Operation operation) {
         DeliveryListener receipt = operation.receipt;
         if (receipt != null && !operation.isOrphan) {
@@ -363,7 +382,10 @@ public final class Answers {
         }
     }
 
-    /** The client is gone: writes continue, reads are dropped, and asynchronous work is still started. */
+    /**
+     * Handles the head operation of a disconnected client: a write continues, a read is dropped, and asynchronous work
+     * is still started. Returns whether the operation can be removed.
+     */
     private boolean abandon(Operation head) {
         if (head.kind == Kind.LOCAL && head.state == State.READY && head.starter != null && head.local == null) {
             start(head);

@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's operations that the machine stage does not see yet: those of the commands that were read from its connection
- * together. Connection's thread only.
+ * The operations for the commands that were read from a connection together, before they become visible to the state
+ * machine thread. Connection's thread only.
  */
 final class Batch {
     private final Flow flow;
@@ -15,19 +15,19 @@ final class Batch {
     private @Nullable Operation first;
     private @Nullable Operation last;
     /**
-     * The operation that is charged for the array that its command shares with earlier ones: it is the last to release
-     * it.
+     * The operation that is charged for a byte array shared by several commands. It is the latest of these operations,
+     * and so the last to release the array.
      */
     private @Nullable Operation bearer;
 
     private @Nullable Command borne;
     private int count;
-    /** How many of them are reads, and when the first of these arrived. */
+    /** The number of reads in the batch, and the time at which the first read arrived. */
     private int reads;
 
     private long readsAt;
     private long arrivedAt;
-    /** Reads of this connection, in this batch and before it. */
+    /** The number of reads on this connection, in this batch and all earlier batches. */
     private long allReads;
 
     Batch(Flow flow, LongSupplier clock) {
@@ -40,9 +40,9 @@ final class Batch {
     }
 
     /**
-     * Adds an operation.
+     * Adds an operation, and charges its command to the memory budget.
      *
-     * @return false if there is no memory for its command; then nothing has changed
+     * @return false if the budget has no memory for the command; the batch is then unchanged
      */
     boolean add(Operation operation, Command command) {
         boolean shared = borne != null && borne.sharesArrayWith(command);
@@ -60,9 +60,9 @@ final class Batch {
     }
 
     /**
-     * Adds an operation that can't be refused and takes little memory.
+     * Adds a small operation that must not be rejected, such as an error reply.
      *
-     * @return false if there is not even that much; then nothing has changed
+     * @return false if even that little memory is unavailable; the batch is then unchanged
      */
     boolean addAnyway(Operation operation) {
         if (!flow.holdAnyway(operation.cost)) {
@@ -95,9 +95,9 @@ final class Batch {
     }
 
     /**
-     * Shows all operations to the machine stage, and begins the next batch.
+     * Appends all operations to the queue that the state machine thread reads, and begins the next batch.
      *
-     * @return the first of them; null if there are none
+     * @return the first appended operation; null if the batch was empty
      */
     @Nullable
     Operation moveTo(OperationQueue queue) {
@@ -117,7 +117,7 @@ final class Batch {
         return from;
     }
 
-    /** The memory of the operations, recalculated. */
+    /** Recomputes the memory that the batch's operations hold, in bytes. */
     long heldBytesAnew() {
         return ReplyQueue.bytesFrom(first);
     }

@@ -29,8 +29,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client, as its transport and the node's own commands see it. Takes each command that the client may send, and gives it to
- * the node's commands or to the {@link Router}. Connection's thread only, unless stated otherwise.
+ * Handles the commands of one client: checks the client's permission for each command, and passes the command to a
+ * built-in handler or to the {@link Router}. Connection's thread only, unless stated otherwise.
  */
 public final class ClientCommands implements Session, RemoteClient, ConnectionView, Connections.RegisteredClient {
     private final ClientConnection connection;
@@ -48,9 +48,9 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
     private @Nullable PushedReplies pushed;
 
     private int taken;
-    /** Whether the connection was told to get more than replies. */
+    /** Whether the client has sent a subscription or {@code MONITOR} command since its last reset. */
     private boolean listens;
-    /** Thread-safe: how many commands that change what it gets have not had their turn. */
+    /** The number of subscription commands that are queued but have not run yet. Thread-safe. */
     private final AtomicInteger changes = new AtomicInteger();
 
     public ClientCommands(ClientConnection connection, ClientContext context, MachineRunner machines) {
@@ -65,9 +65,9 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
     }
 
     /**
-     * For a client of another node.
+     * Creates a handler for the commands that a follower forwards for one of its clients.
      *
-     * @param term the only term in which its commands may be executed here
+     * @param term the only term in which the client's commands may be executed on this node
      */
     static ClientCommands ofRemote(
             ClientConnection connection, ClientContext context, MachineRunner machines, long term) {
@@ -75,9 +75,9 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
     }
 
     /**
-     * For any client.
+     * Creates a handler for any kind of client.
      *
-     * @param visitor its user; null to let it do everything
+     * @param visitor the client's login state; null to grant all permissions
      */
     ClientCommands(
             ClientConnection connection,
@@ -111,10 +111,9 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
     }
 
     /**
-     * Takes a command with its own read options.
+     * Submits a command with its own read options.
      *
-     * @param command the command
-     * @param wanted unset options are taken from the connection
+     * @param wanted the read options; unset options are taken from the connection's defaults
      */
     @Override
     public void submit(Command command, ReadOptions wanted) {
@@ -128,7 +127,7 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
             refuse(command, lookup, refusal);
             return;
         }
-        // Commands of administrators may have passwords in them.
+        // MONITOR does not show admin commands, because they may contain passwords.
         if (context.audience().isMonitored() && replies.term == 0 && isCounted && !lookup.hasFlag("admin")) {
             context.audience()
                     .monitor(MonitorLine.of(
@@ -164,7 +163,7 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
         return lookup.isBuiltIn() && context.commands().submit(this, command);
     }
 
-    /** Whether the machine takes or rejects it. */
+    /** Whether the state machine would queue the command in this connection's transaction, or reject it there. */
     @Override
     public boolean collects(Command command) {
         return caller.attachment() != null
@@ -251,19 +250,22 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
     }
 
     /**
-     * Whether the client may not be able to tell replies from the messages that it subscribes to; {@link #subscribes} knows
-     * for sure once it is a command's turn.
+     * Whether the client uses RESP2 and may be subscribed, so that it can't tell replies from pub/sub messages.
+     * {@link #subscribes} gives the exact answer once the earlier commands have run.
      */
     public boolean mayListenInResp2() {
         return listens && connection.protocol() < 3;
     }
 
-    /** Whether the client subscribes to anything. Thread-safe. */
+    /** Whether the client has any subscription. Thread-safe. */
     public boolean subscribes() {
         return replies.subscribes();
     }
 
-    /** Asks the machine itself only about what it does not declare: it may take the question for the command. */
+    /**
+     * Routes the command through the state machine only if the state machine does not declare it, because the state
+     * machine may mistake the probe for a real command.
+     */
     @Override
     public boolean knows(Command command) {
         return context.commands().lookUp(command).isBuiltIn()
@@ -299,7 +301,7 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
         return listens;
     }
 
-    /** Thread-safe. */
+    /** Counts an error reply by its code. Thread-safe. */
     @Override
     public void sentError(String code) {
         context.counters().errors.add(code);
@@ -316,10 +318,10 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
     }
 
     /**
-     * Takes a command that carries a machine's command in a client session.
+     * Submits a session command, which wraps a state machine command for exactly-once execution.
      *
-     * @param command with a valid tag
-     * @throws CommandException if the node itself answers the carried command
+     * @param command a command with a valid session tag
+     * @throws CommandException if the wrapped command is a built-in command
      */
     public void submitInSession(Command command) {
         Command carried = SessionTag.carried(command);
@@ -338,18 +340,17 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
         }
     }
 
-    /** Takes a command of the engine that is written to the log. */
+    /** Submits an internal command that is written to the log. */
     public void write(Command command) {
         router.write(command);
     }
 
-    /** Memory of this connection's commands and their recorded replies, in bytes. Thread-safe. */
+    /** Returns the memory of this connection's commands and buffered replies, in bytes. Thread-safe. */
     @Override
     public long heldBytes() {
         return flow.held();
     }
 
-    /** The same, recalculated from the waiting operations. For tests that run the node in one thread. */
     @Override
     public long heldBytesAnew() {
         return pipeline.heldBytesAnew();
@@ -360,17 +361,20 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
         pipeline.reply(respond);
     }
 
-    /** Answers in its turn, on any thread. */
+    /** Queues a reply that any thread may write, after the replies to earlier commands. */
     public void answer(Consumer<? super Reply> respond, Command command) {
         pipeline.answer(respond, command);
     }
 
-    /** Answers in its turn, on the machine stage. */
+    /** Queues a reply that the state machine thread writes, after the replies to earlier commands. */
     public void answerOnMachine(Consumer<? super Reply> respond, Command command) {
         pipeline.enqueue(Operation.local(replies, sink -> replies.guard().run(sink, respond, command)), command);
     }
 
-    /** Lets the connection get more than replies from now on, or no longer. The task writes the reply, or several. */
+    /**
+     * Queues a command that changes the connection's subscriptions. The task makes the change and writes one or more
+     * replies.
+     */
     public void listen(BiConsumer<PushedReplies, ReplySink> task, Command command) {
         if (connection instanceof OneReplyEach) {
             error("ERR '" + command.name() + "' needs a connection to the node's port");
@@ -405,15 +409,15 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
         }
     }
 
-    /** A connection that takes exactly one reply for each command, and nothing else. */
+    /** Marks a connection that accepts exactly one reply per command and no pushed messages. */
     interface OneReplyEach {}
 
-    /** Starts asynchronous work once everything before it is answered, and answers when it has completed. */
+    /** Starts asynchronous work once all earlier commands are answered, and replies when the work has completed. */
     public void answerLater(Supplier<CompletionStage<Consumer<Reply>>> starter, Command command) {
         pipeline.enqueue(Operation.deferred(replies, starter), command);
     }
 
-    /** Once everything before it is answered, closes the connection without a reply and runs a task. */
+    /** Closes the connection without a reply and runs a task, once all earlier commands are answered. */
     public void leave(Runnable task, Command command) {
         answerLater(
                 () -> {
@@ -425,33 +429,33 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
                 command);
     }
 
-    /** Answers with an error of the node, in its turn. */
+    /** Queues an error reply, after the replies to earlier commands. */
     public void error(String message) {
         pipeline.error(message);
     }
 
-    /** Sets the connection's read options for commands sent from now on, used unless a command says otherwise. */
+    /** Sets the default read options for the connection's following commands. */
     public void setReading(ReadOptions options) {
         router.setReading(options);
     }
 
-    /** Whether the client is gone. Thread-safe. */
+    /** Whether the client has disconnected. Thread-safe. */
     public boolean hasLeft() {
         return replies.isClosed();
     }
 
-    /** Whether no command is in progress. Connection's thread. */
+    /** Whether the client has no command in progress. Connection's thread only. */
     @Override
     public boolean isIdle() {
         return pipeline.isIdle();
     }
 
     /**
-     * Takes what a preparation gave; this connection is for that alone. Only the machine gets it: the client's rights to the
-     * node's own commands were not checked.
+     * Submits the command that a preparation has produced; this handler exists only for that command. The command goes
+     * straight to the state machine, because the client's permissions for built-in commands were not checked.
      *
-     * @param database the one that the client had selected
-     * @param others how many preparations led to that one
+     * @param database the database that the original client had selected
+     * @param others the number of earlier preparations that led to this preparation
      */
     void submitPrepared(Command command, ReadOptions wanted, int database, int others) {
         caller.select(database);
@@ -459,7 +463,6 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
         router.route(command, wanted);
     }
 
-    /** The highest index that replies have reflected. Thread-safe. */
     @Override
     public long highestIndexShown() {
         return replies.publishedIndex();
@@ -473,8 +476,9 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
     }
 
     /**
-     * Its command must not take what others push after the client has left. So that is told to the log from here: the machine
-     * stage would be later than their commands.
+     * Cancels the client's blocked command, so that it does not pop elements that are pushed after the client has left.
+     * The connection's thread submits the cancellation, because the state machine thread would submit it later than
+     * other clients' pushes.
      */
     private void leaveWaiting() {
         CommandId waiting = replies.waiting;
@@ -488,7 +492,7 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
         }
     }
 
-    /** Whether its oldest command waits for others. Thread-safe. */
+    /** Whether the client's oldest command is blocked. Thread-safe. */
     @Override
     public boolean isBlocked() {
         return replies.waiting != null || replies.waitingAtLeader != null;
@@ -518,7 +522,7 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
     public void inputEnded() {
         replies.endInput();
         leaveWaiting();
-        machines.wake(replies); // a command may wait already
+        machines.wake(replies); // A command of this client may be blocked already.
     }
 
     @Override
@@ -536,12 +540,15 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
         }
     }
 
-    /** The machine stage's half. */
+    /** Returns the part of the connection that belongs to the state machine thread. */
     ReplyQueue replies() {
         return replies;
     }
 
-    /** The highest index that replies have reflected, including replies that are not sent yet. Machine stage. */
+    /**
+     * Returns the highest log index that a reply has reflected, including replies that are not flushed yet. State
+     * machine thread only.
+     */
     public long highestIndexWritten() {
         return replies.highestIndexShown;
     }
@@ -551,7 +558,7 @@ public final class ClientCommands implements Session, RemoteClient, ConnectionVi
         return context;
     }
 
-    /** The machine and its stage. */
+    /** Returns the runner of the state machine thread. */
     public MachineRunner machines() {
         return machines;
     }

@@ -11,12 +11,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures clients' commands: how long each keeps the machine busy, for {@code SLOWLOG}, and how long clients wait for their
- * answers, by command. Reading the clock is a noticeable part of what a short command costs. So a command begins when the one
- * before it has ended, and the clock is read once for all that are answered together. Machine stage only.
+ * Measures how long each command runs on the state machine, for {@code SLOWLOG}, and how long clients wait for replies,
+ * per command name. Reading the clock is a noticeable part of a short command's cost. So a command's start time is the
+ * previous command's end time, and the clock is read once for all replies that are flushed together. State machine
+ * thread only.
  */
 final class CommandTimes {
-    /** Stands for all commands of a machine that declares none: what clients send must not become names of metrics. */
+    /** The metric label for undeclared commands. Names that clients send must not become metric labels. */
     private static final String OTHER = "other";
 
     private static final int MOST = 256;
@@ -28,13 +29,13 @@ final class CommandTimes {
     private final long[] since = new long[MOST];
     private int count;
 
-    /** Commands come in runs of the same name. */
+    /** Caches the last lookup, because commands often come in runs of the same name. */
     private String lastName = "";
 
     private @Nullable Histogram lastHistogram;
 
     private final SlowLog slowLog;
-    /** Whether the machine runs one command after the other, and since when the current one. */
+    /** Whether commands are running back to back, and the time at which the current command started. */
     private boolean isBusy;
 
     private long busySince;
@@ -46,12 +47,12 @@ final class CommandTimes {
         this.environment = environment;
     }
 
-    /** The stage does something else, which does not count for the next command. */
+    /** Records that the thread does other work, whose time must not count for the next command. */
     void pause() {
         isBusy = false;
     }
 
-    /** A command is about to run. */
+    /** Records that a command is about to run. */
     void begin() {
         if (!isBusy) {
             isBusy = true;
@@ -59,7 +60,7 @@ final class CommandTimes {
         }
     }
 
-    /** It has run. */
+    /** Records that a command has run, and adds it to the slow log if it was slow. */
     void ran(Operation operation) {
         long now = environment.nanoTime();
         long nanos = now - busySince;
@@ -74,11 +75,11 @@ final class CommandTimes {
         }
     }
 
-    /** A command is being answered; null for what the node answers itself. */
+    /** Records that an operation was answered. Built-in commands and commands forwarded by a follower are ignored. */
     void answered(@Nullable Operation operation) {
         Command command = operation == null ? null : operation.command;
         if (operation == null || command == null || operation.replies.term != 0) {
-            return; // The node that has passed it on counts it.
+            return; // A forwarded command is counted by the follower that received it.
         }
         answered[count] = histogram(command);
         since[count] = operation.arrivedAt;
@@ -103,7 +104,7 @@ final class CommandTimes {
         return byName.computeIfAbsent(declared ? name : OTHER, any -> Metrics.fine());
     }
 
-    /** The answers are sent. */
+    /** Adds the latencies of all answered commands to their histograms, after the replies were flushed. */
     void endTurn() {
         if (count > 0) {
             long now = environment.nanoTime();

@@ -16,7 +16,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The client on a connection: what a machine may know of it, and what it may do. Connection's thread only. */
+/**
+ * The state machine's view of the client on a connection, and the check of that client's ACL permissions. Connection's
+ * thread only.
+ */
 final class ConnectionCaller implements Caller {
     private final ClientConnection connection;
     private final ReplyQueue replies;
@@ -26,20 +29,19 @@ final class ConnectionCaller implements Caller {
     private final @Nullable Visitor visitor;
     private final Budget budget;
     private @Nullable Object attachment;
-    /** Bytes that this takes. */
+    /** The bytes that the attachment is charged to the memory budget. */
     private long held;
 
-    /** Read by any thread. */
+    /** The selected database, which any thread may read. */
     private volatile int database;
 
     private boolean isKnown;
 
     /**
-     * Creates the caller.
+     * Creates the caller for one connection.
      *
-     * @param context what all connections share
-     * @param visitor its user; null for callers that may do everything: this process, and other nodes, which have checked
-     *     their clients' commands
+     * @param visitor the client's login state; null for callers with all permissions, which are this process and
+     *     followers that have already checked their clients' commands
      */
     ConnectionCaller(
             ClientConnection connection,
@@ -61,7 +63,7 @@ final class ConnectionCaller implements Caller {
         return visitor;
     }
 
-    /** For another thread that acts for this connection. */
+    /** Returns a copy of the login state, for another thread that acts for this connection. */
     @Nullable
     Visitor visitorCopy() {
         return visitor == null ? null : visitor.copy();
@@ -75,7 +77,7 @@ final class ConnectionCaller implements Caller {
         return visitor == null ? User.DEFAULT : new String(Words.bytes(visitor.name()), StandardCharsets.UTF_8);
     }
 
-    /** Returns to the state of a new connection. */
+    /** Resets the database, the attachment and the login to those of a new connection. */
     void reset() {
         select(0);
         attach(null);
@@ -84,12 +86,14 @@ final class ConnectionCaller implements Caller {
         }
     }
 
-    /** The machine is about to be asked about a command, and may ask who has sent it. */
+    /** Starts tracking whether the state machine inspects the caller while it routes the next command. */
     void begin() {
         isKnown = false;
     }
 
-    /** Whether it has learned anything since then that other nodes can't tell it. */
+    /**
+     * Whether the state machine has learned anything about this caller, since routing began, that only this node knows.
+     */
     boolean isKnown() {
         return isKnown;
     }
@@ -119,7 +123,7 @@ final class ConnectionCaller implements Caller {
         return chosen;
     }
 
-    /** The same for others than the machine. Any thread. */
+    /** Returns the selected database without counting that as an inspection by the state machine. Thread-safe. */
     int selected() {
         return database;
     }
@@ -154,11 +158,13 @@ final class ConnectionCaller implements Caller {
     @Override
     public void propose(Command write) {
         LocalClient client = LocalClient.ofEngine(context, machines);
-        client.waitForLeaders(); // As this connection's command may, which must not overtake it then.
+        client.waitForLeaders(); // The connection's own command may wait for a leader, and must not overtake this write.
         Proposals.send(client, write);
     }
 
-    /** The machine asks only for commands that others carry. */
+    /**
+     * The state machine calls this method only for commands nested in other commands, such as those of a transaction.
+     */
     @Override
     public @Nullable String refusal(Command command) {
         isKnown = true;
@@ -166,9 +172,10 @@ final class ConnectionCaller implements Caller {
     }
 
     /**
-     * In Redis's order: whether it has enough arguments, who asks, and what they may do.
+     * Returns the error reply if the client may not run a command, or null. The checks follow Redis's order: arity,
+     * authentication, then permissions.
      *
-     * @param isCarried whether it belongs to a transaction; asked only if it is refused
+     * @param isCarried tells whether the command is part of a transaction; evaluated only if the command is denied
      */
     @Nullable
     String refusal(Command command, CommandLookup lookup, BooleanSupplier isCarried) {
@@ -190,7 +197,7 @@ final class ConnectionCaller implements Caller {
         CommandSpec spec = lookup.spec();
         if (spec == null) {
             if (lookup.isBuiltIn()) {
-                return null; // The node refuses it, as it has no such subcommand.
+                return null; // The node itself rejects an unknown subcommand of a built-in command.
             }
             spec = context.machine().commands().spec(command);
         }

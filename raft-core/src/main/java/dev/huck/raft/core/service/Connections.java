@@ -7,10 +7,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** The clients that are connected to this node, for what concerns all of them. Thread-safe, unless stated otherwise. */
+/**
+ * The registry of the clients that are connected to this node, for operations on all clients. Thread-safe, unless
+ * stated otherwise.
+ */
 public final class Connections {
     private final Map<Client, RegisteredClient> inProcess = new ConcurrentHashMap<>();
-    /** Those whose rights depend on their user. */
+    /** The clients whose permissions depend on an ACL user. */
     private final Set<RegisteredClient> visitors = ConcurrentHashMap.newKeySet();
 
     private volatile boolean isClosing;
@@ -32,7 +35,7 @@ public final class Connections {
         visitors.remove(client);
     }
 
-    /** Keeps track of a client in this process until it or the node is closed. */
+    /** Registers an in-process client until the client or the node is closed. */
     void opened(Client client, RegisteredClient handler) {
         inProcess.put(client, handler);
         if (isClosing) {
@@ -44,7 +47,7 @@ public final class Connections {
         inProcess.remove(client);
     }
 
-    /** How many wait for others. */
+    /** Returns the number of blocked clients. */
     public long blocked() {
         return Stream.concat(visitors.stream(), inProcess.values().stream())
                 .distinct()
@@ -52,17 +55,20 @@ public final class Connections {
                 .count();
     }
 
-    /** The users have changed. Machine stage. */
+    /**
+     * Disconnects the clients that have lost their user or a subscribed channel by an ACL change. State machine thread
+     * only.
+     */
     void recheck() {
         visitors.forEach(RegisteredClient::recheck);
     }
 
-    /** From now on, new clients in this process are closed at once. */
+    /** Makes in-process clients that are registered from now on close at once. */
     void refuseNew() {
         isClosing = true;
     }
 
-    /** Closes the clients in this process, so that none of them waits any more. A command that is being run may never end. */
+    /** Closes all in-process clients, so that no caller waits forever for a command that never finishes. */
     void closeInProcess() {
         List.copyOf(inProcess.keySet()).forEach(Client::close);
     }

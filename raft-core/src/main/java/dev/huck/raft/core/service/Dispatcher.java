@@ -27,11 +27,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends operations on that need the log or the leader, in the order of their connection, and takes back those that no leader has
- * accepted. Machine stage only.
+ * Submits operations that need the log or the leader to the replicator, in the order of their connection. It also
+ * requeues operations that no leader has accepted, and fails operations. State machine thread only.
  */
 final class Dispatcher implements ForwardedWrites.Outcome {
-    /** Another node leads, whose address follows. */
+    /** The prefix of the error that redirects a client; the leader's address follows. */
     private static final String TRY = "TRY ";
 
     private static final String STOPPING = "CLUSTERDOWN the node is stopping; nothing was done";
@@ -51,14 +51,12 @@ final class Dispatcher implements ForwardedWrites.Outcome {
     private final ForwardedWrites forwarded;
 
     /**
-     * Creates the object.
+     * Creates a dispatcher with no pending operations.
      *
-     * @param state the machine
-     * @param replicator takes the operations
-     * @param stage runs tasks of other threads
-     * @param environment for the clock
-     * @param timers the machine stage
-     * @param options how long operations wait for a leader
+     * @param replicator receives the operations
+     * @param stage runs a task in a batch of the state machine thread
+     * @param timers the state machine thread, for scheduling timeouts
+     * @param options provide the redirect mode and the timeouts
      * @param store this node's store id
      */
     Dispatcher(
@@ -87,7 +85,7 @@ final class Dispatcher implements ForwardedWrites.Outcome {
         this.forwarded = new ForwardedWrites(state, environment, store, requestTimeout);
     }
 
-    /** Sends operations on, after those that already wait to be sent. */
+    /** Appends operations to the connection's undispatched operations, and dispatches as many as possible. */
     void send(ReplyQueue replies, List<Operation> operations) {
         long now = environment.nanoTime();
         for (Operation operation : operations) {
@@ -99,9 +97,10 @@ final class Dispatcher implements ForwardedWrites.Outcome {
     }
 
     /**
-     * Sends waiting operations on. A command that is executed on another node comes back through the log without its
-     * connection, so earlier reads on the connection could see its effect. So it is only sent once these reads are
-     * answered, or forwarded too. Nothing is sent while an earlier command may wait for others, or is being prepared.
+     * Dispatches a connection's undispatched operations, as far as their order allows. A forwarded write comes back
+     * through the log without its connection, so the connection's earlier reads could see its effect. Such a write is
+     * therefore sent only after these reads are answered or forwarded too. Nothing is sent while an earlier command may
+     * block or is being prepared.
      */
     void send(ReplyQueue replies) {
         List<Operation> leaving = new ArrayList<>();
@@ -110,7 +109,7 @@ final class Dispatcher implements ForwardedWrites.Outcome {
         while (!replies.departing.isEmpty() && !replies.isHeldBack()) {
             Operation next = replies.departing.getFirst();
             if (next.holdsBack && next.state == State.WAITING && !next.isSent && replies.isClosed()) {
-                fail(next, STOPPING); // Nobody would take what it waits for.
+                fail(next, STOPPING); // The client is gone, so nobody would receive the element that the command pops.
             }
             if (next.state == State.WAITING && next.kind != Kind.LOCAL && !next.isSent) {
                 if (waitsForLeader(next)) {
@@ -130,7 +129,7 @@ final class Dispatcher implements ForwardedWrites.Outcome {
                 if (forward) {
                     forwarded.sending(next);
                 } else if (next.holdsBack) {
-                    forwarded.mark(next); // It may be committed after it has timed out, and take something.
+                    forwarded.mark(next); // The command may be committed after it has timed out, and then pop an element.
                 }
                 if (forward && read) {
                     next.settled = true;
@@ -148,9 +147,9 @@ final class Dispatcher implements ForwardedWrites.Outcome {
     }
 
     /**
-     * Whether a read is served on this node, after asking the leader how far the log was. One that was given back always
-     * is: later writes of its connection may be in the log already, and only this node knows that they come later. So is one
-     * for which the machine has asked who sent it.
+     * Whether a follower serves a read itself, using the leader's read index, instead of forwarding the read. A
+     * returned read is always served locally, because later writes of its connection may already be in the log and only
+     * this node knows their order. A read that depends on the caller's identity is served locally too.
      */
     private boolean isServedHere(Operation read) {
         return followerReads || read.consistency == Consistency.HIGH || read.wasReturned || read.isPersonal;
@@ -160,7 +159,10 @@ final class Dispatcher implements ForwardedWrites.Outcome {
         return next.replies.waitsForLeaders() && environment.nanoTime() - next.takenAt < replicator.leaderPatience();
     }
 
-    /** No leader has accepted these operations. They are sent on again, in the order of their connection, once there is one. */
+    /**
+     * Requeues operations that no leader has accepted. They are dispatched again, in the order of their connection,
+     * once a leader is known.
+     */
     @Override
     public void takeBack(List<Operation> returned) {
         long now = environment.nanoTime();
@@ -171,13 +173,13 @@ final class Dispatcher implements ForwardedWrites.Outcome {
             replies.release(operation);
             operation.wasReturned = true;
             operation.isSent = false;
-            operation.forward &= operation.isDecided(); // Earlier ones must still see that it was executed elsewhere.
+            operation.forward &= operation.isDecided(); // Earlier operations must still see that this operation was executed by the leader.
             operation.outgoing = null;
             forwarded.ended(operation);
             operation.origin = null;
             if (operation.isReleased) {
                 waiting.startsAgain(operation);
-                operation.isTaken = false; // It may have waited for hours, but not for a leader.
+                operation.isTaken = false; // The command may have been blocked for hours, which must not count as waiting for a leader.
             }
             if (operation.kind == Kind.WRITE && !operation.isTaken) {
                 operation.isTaken = true;
@@ -191,8 +193,8 @@ final class Dispatcher implements ForwardedWrites.Outcome {
                     .add(operation);
         }
         again.forEach((replies, operations) -> {
-            // What holds back later ones must not hold back these, which may come before it. So it takes its place
-            // again.
+            // The operation that holds back later operations must not hold back the returned operations, which may
+            // precede it. So it is put back into the undispatched queue.
             Operation holder = replies.takeHolder();
             if (holder != null) {
                 replies.departing.addFirst(holder);
@@ -206,16 +208,16 @@ final class Dispatcher implements ForwardedWrites.Outcome {
                     replies.departing.add(each);
                 }
             }
-            replies.departed(operations.size()); // These were answered meanwhile.
+            replies.departed(operations.size()); // The remaining operations were answered meanwhile.
             pending.touch(replies);
         });
     }
 
     /**
-     * A write has waited for others under an earlier leader, and has done nothing. It is sent to the next one, as clients of a single
-     * Redis expect no error here: workers of job queues end at one.
+     * Handles a blocked write that a leader change has cancelled without effect. If possible the write is sent to the
+     * next leader, because clients of a standalone Redis expect no error here, and job-queue workers exit on an error.
      *
-     * @param isBack false if the loop still has it, and will give it back
+     * @param isBack false if the Raft event loop still holds the write and will return it
      */
     void released(Operation write, boolean isBack) {
         if (redirect != Redirect.FORWARD || !write.replies.waitsForLeaders()) {
@@ -229,7 +231,10 @@ final class Dispatcher implements ForwardedWrites.Outcome {
         }
     }
 
-    /** The engine has not executed an operation. If another node leads, its client is told so as it understands it. */
+    /**
+     * Fails an operation that the engine has not executed. A redirect to the leader is translated into the form that
+     * {@code --redirect} selects.
+     */
     void refused(Operation operation, String error) {
         fail(operation, error.startsWith(TRY) ? moved(operation.command, error.substring(TRY.length())) : error);
     }
@@ -242,7 +247,7 @@ final class Dispatcher implements ForwardedWrites.Outcome {
         };
     }
 
-    /** The hash slot of a command's first key, as in Redis Cluster; 0 if it has none. */
+    /** Returns the Redis Cluster hash slot of a command's first key; 0 if the command has no key. */
     private int slot(@Nullable Command sent) {
         if (sent == null) {
             return 0;
@@ -250,7 +255,7 @@ final class Dispatcher implements ForwardedWrites.Outcome {
         Command command = SessionTag.isOn(sent) ? SessionTag.carried(sent) : sent;
         CommandTable table = state.machine().commands();
         if (table.specs().isEmpty()) {
-            return command.count() == 0 ? 0 : HashSlot.of(command.bytes(0)); // as most commands have their key there
+            return command.count() == 0 ? 0 : HashSlot.of(command.bytes(0)); // Most commands have their key as the first argument.
         }
         CommandSpec spec = table.spec(command);
         int[] places = spec == null || spec.keySpecs().isEmpty()
@@ -259,50 +264,60 @@ final class Dispatcher implements ForwardedWrites.Outcome {
         return places.length == 0 ? 0 : HashSlot.of(command.bytes(places[0]));
     }
 
-    /** What a client has sent after a command that waits is not executed if it leaves. */
+    /**
+     * Fails a connection's undispatched operations. Commands sent after a blocking command are not executed if the
+     * client disconnects.
+     */
     void dropHeldBack(ReplyQueue replies) {
         replies.departing.stream().filter(each -> !each.isSent).toList().forEach(each -> fail(each, STOPPING));
     }
 
-    // ---- what became of forwarded writes
+    // ---- the outcome of forwarded writes
 
-    /** The leader of an earlier term has not answered these; the log will tell what became of them. */
+    /**
+     * Tracks forwarded operations that the leader of an earlier term never answered, until the log shows their outcome.
+     */
     void unanswered(List<Operation> operations, long term) {
         forwarded.unanswered(operations, term);
-        timers.schedule(requestTimeout, () -> stage.accept(() -> {})); // The end of each turn looks at them.
+        timers.schedule(requestTimeout, () -> stage.accept(() -> {})); // The end of that batch checks the timeout.
     }
 
-    /** Returns the write of a client of this node that a command in the log is, if another node was to execute it. */
+    /**
+     * Returns the forwarded write of this node's client that corresponds to a command in the log; null if there is no
+     * such write.
+     */
     @Nullable
     Operation find(CommandReader call) {
         return forwarded.find(call.origin());
     }
 
-    /** An operation is answered. */
+    /** Stops tracking an operation that has been answered. */
     void ended(Operation operation) {
         forwarded.ended(operation);
     }
 
-    /** The machine was replaced, so it may not have seen all writes in the log. */
+    /** Records that the state machine was replaced, so that this node may not have seen all writes in the log. */
     void missed() {
         forwarded.missed();
     }
 
-    /** The members have changed. */
+    /** Handles a configuration change: a leader of an older version may log writes without their origins. */
     void configured() {
         if (!state.allWait()) {
             forwarded.missed();
         }
     }
 
-    /** Decides what became of writes that their leader has not answered, as far as the log tells. */
+    /**
+     * Resolves the forwarded writes without a reply whose outcome the log has revealed or whose timeout has expired.
+     */
     void settle() {
         if (forwarded.isWaiting()) {
             forwarded.settle(this);
         }
     }
 
-    /** Sets an error as an operation's answer, unless it already has one. */
+    /** Sets an error as an operation's reply, unless the operation already has a reply. */
     @Override
     public void fail(Operation operation, String error) {
         if (operation.state == State.WAITING || operation.state == State.READY) {
@@ -323,7 +338,7 @@ final class Dispatcher implements ForwardedWrites.Outcome {
         }
     }
 
-    /** The node is stopping. */
+    /** Fails the forwarded operations with an open outcome, because the node is stopping. */
     void stop() {
         forwarded.stop(this);
     }

@@ -16,7 +16,10 @@ import dev.huck.raft.core.machine.Rebuild;
 import dev.huck.raft.core.machine.StateListener;
 import org.jspecify.annotations.Nullable;
 
-/** Applies committed entries: has their commands run, in order and with the entry's time and seed. Machine stage only. */
+/**
+ * Applies committed entries: runs an entry's commands in order, with the entry's time and random seed. State machine
+ * thread only.
+ */
 final class EntryRunner {
     private final MachineState state;
     private final Writes writes;
@@ -31,12 +34,12 @@ final class EntryRunner {
     private final CommandWatch watch = new CommandWatch();
 
     /**
-     * Creates a runner.
+     * Creates an applier that continues after the state's applied index.
      *
-     * @param context for all commands
-     * @param writes runs them
-     * @param wakeups does what they lead to
-     * @param rebuild is told of failures
+     * @param context the context that is reused for all commands
+     * @param writes runs the commands and writes their replies
+     * @param wakeups retries blocked commands and delivers published messages
+     * @param rebuild is notified when the state machine fails
      * @param listener is notified when the state has changed
      */
     EntryRunner(
@@ -63,21 +66,23 @@ final class EntryRunner {
     }
 
     /**
-     * Applies an entry if it is the next one.
+     * Applies an entry if it directly follows the last applied entry, and otherwise skips it.
      *
-     * @param operations those of this node's clients, by ordinal; null for none
+     * @param operations the operations of this node's clients, indexed by ordinal; null if the entry has no such
+     *     operation
      */
     void apply(LogEntry entry, @Nullable Request @Nullable [] operations) {
         if (state.suspect() != null || entry.index() != state.index() + 1) {
             outcomeUnknown(operations, entry.index());
-            // Tell the core again what was applied: an outdated notice of a restart may have set it back.
+            // Report the applied index again, because an outdated restart notification may have reset it in the
+            // consensus core.
             if (state.suspect() == null && entry.index() <= state.index()) {
                 listener.changed();
             }
             return;
         }
         if (entry.term() != state.term()) {
-            // Another node leads, and does not know whose clients are still there.
+            // A new leader does not know which blocked clients are still connected.
             waiting.releaseAll(entry.index(), entry.term());
         }
         try {
@@ -87,7 +92,7 @@ final class EntryRunner {
                     configured(Entries.configuration(entry.index(), entry.payload()));
                     dispatcher.configured();
                     if (!state.allWait() && !state.waiting().isEmpty()) {
-                        waiting.releaseAsOneIsOlder(entry.index()); // Their patience would never end.
+                        waiting.releaseAsOneIsOlder(entry.index()); // Without ticks, the blocked commands would never time out.
                     }
                     applied(entry, Entries.stamp(entry.payload()));
                 }
@@ -101,7 +106,7 @@ final class EntryRunner {
             rebuild.failed(e.thrown(), entry.index());
             outcomeUnknown(operations, entry.index());
         } catch (RuntimeException | Error e) {
-            // The node stops, but until then nobody may read or save an entry that is half applied.
+            // The node is going to stop, but until then no read or snapshot may see a half-applied entry.
             state.distrust("MACHINE this node has failed, and is stopping; nothing was done, ask another node");
             throw e;
         } finally {

@@ -14,11 +14,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds in the log what became of writes that this node has forwarded, if the leader can no longer tell.
+ * Determines from the log the outcome of writes that this node has forwarded, for the case that the leader is lost
+ * before it replies.
  *
- * <p>The leader marks each with its {@link Origin}, and writes it in one term only. So when this node applies it, its client gets
- * the answer from here. And once an entry of a later term is applied, whatever was not before it is in no log that can still
- * win: it was not done, never will be, and can safely be sent to the next leader. Machine stage only.
+ * <p>The leader tags each forwarded write with its {@link Origin}, and appends the write in one term only. When this
+ * node applies the write, it answers the client itself. Once an entry of a later term is applied, a write that has not
+ * appeared before that entry can never be committed, so it is safe to send that write to the next leader. State machine
+ * thread only.
  */
 final class ForwardedWrites {
     private static final String UNKNOWN =
@@ -34,13 +36,16 @@ final class ForwardedWrites {
     private long number;
     private final Map<Long, Operation> sent = new HashMap<>();
     private final List<Unanswered> unanswered = new ArrayList<>();
-    /** How often this node may have missed an entry, or origins in it. Writes from before can't be judged by the log. */
+    /**
+     * The number of times that this node may have missed an entry or the origins in an entry. The log can't reveal the
+     * outcome of a write sent before such a gap.
+     */
     private long gaps;
 
-    /** Commands of a connection, in order, that were sent to the leader of a term. */
+    /** The unanswered commands of one connection, in order, that were forwarded to the leader of one term. */
     private record Unanswered(ReplyQueue replies, List<Operation> operations, long term, long until) {}
 
-    /** What {@link Dispatcher} does with commands whose fate is known. */
+    /** Receives the forwarded commands whose outcome is decided, to fail or requeue them. */
     interface Outcome {
         void fail(Operation operation, String error);
 
@@ -48,21 +53,22 @@ final class ForwardedWrites {
     }
 
     /**
-     * Creates the object.
+     * Creates a tracker with no forwarded writes.
      *
      * @param store this node's store id
-     * @param patience how long a client waits for the fate of its command, in nanoseconds
+     * @param patience how long a client waits for the outcome of its command, in nanoseconds
      */
     ForwardedWrites(MachineState state, Environment environment, long store, long patience) {
         this.state = state;
         this.environment = environment;
         this.store = store;
         this.patience = patience;
-        // Entries of an earlier run may still come, and must not be taken for this one's.
+        // Start at a random number, so that entries from an earlier process of this node are not mistaken for current
+        // writes.
         this.number = environment.random().nextLong() >>> 2;
     }
 
-    /** A command is about to be forwarded. */
+    /** Starts tracking a command that is about to be forwarded. */
     void sending(Operation operation) {
         if (mark(operation)) {
             operation.sentIn = gaps;
@@ -70,10 +76,10 @@ final class ForwardedWrites {
         }
     }
 
-    /** Gives a write an origin, if all members can read that. Returns whether it has one now. */
+    /** Tags a write with an origin if all members can decode origins, and returns whether the write was tagged. */
     boolean mark(Operation operation) {
-        // A node that has just joined does not know the members yet, but has to confirm what it passes on.
-        // If one of them turns out to be older, that counts as a gap.
+        // A node that has just joined does not know the members yet, but needs the origin to acknowledge the delivery
+        // of a blocking command's reply. If a member turns out to be older, that counts as a gap.
         boolean isNeeded = !state.configuration().members().isEmpty() || (operation.forward && operation.holdsBack);
         boolean isMarked = operation.kind == Kind.WRITE && isNeeded && state.allWait();
         if (isMarked) {
@@ -83,8 +89,9 @@ final class ForwardedWrites {
     }
 
     /**
-     * Whether this node answers a write when it applies it, even if the leader's reply is here sooner. So {@code PUBLISH} counts this
-     * node's subscribers, and a client that has changed a user or a setting finds the change on its own node.
+     * Whether this node answers a forwarded write when it applies the write, even if the leader's reply arrives
+     * earlier. This makes {@code PUBLISH} count this node's subscribers, and makes a change of a user or setting
+     * visible on the client's own node before the reply.
      */
     static boolean isAnsweredHere(Operation write) {
         Command command = write.command;
@@ -95,7 +102,7 @@ final class ForwardedWrites {
                         || command.name().equals(EngineCommands.CONFIG_SET));
     }
 
-    /** A command is answered, or comes back. */
+    /** Stops tracking a command that was answered or returned. */
     void ended(Operation operation) {
         Origin origin = operation.origin;
         if (origin != null && origin.store() == store) {
@@ -103,18 +110,21 @@ final class ForwardedWrites {
         }
     }
 
-    /** Returns the write of this node's client that a command in the log is; null if it is none, or is answered. */
+    /**
+     * Returns the tracked write with the given origin; null if the origin belongs to another node or the write is
+     * already answered.
+     */
     @Nullable
     Operation find(@Nullable Origin origin) {
         return origin == null || origin.store() != store ? null : sent.get(origin.number());
     }
 
-    /** The machine was replaced, or leaders may write commands without their origins. */
+    /** Records a gap: the state machine was replaced, or leaders may log commands without their origins. */
     void missed() {
         gaps++;
     }
 
-    /** The leader of a term has not answered these, and will not. */
+    /** Records that the leader of the given term has not answered these operations and never will. */
     void unanswered(List<Operation> operations, long term) {
         Map<ReplyQueue, List<Operation>> connections = new LinkedHashMap<>();
         for (Operation operation : operations) {
@@ -137,7 +147,7 @@ final class ForwardedWrites {
         return !unanswered.isEmpty();
     }
 
-    /** Decides what can be decided. */
+    /** Fails or requeues the unanswered operations whose outcome the log has revealed or whose timeout has expired. */
     void settle(Outcome outcome) {
         long now = environment.nanoTime();
         List<Unanswered> settled = new ArrayList<>();
@@ -163,24 +173,27 @@ final class ForwardedWrites {
         }
     }
 
-    /** Whether nothing more can come to be in the log that was written in a term. */
+    /** Whether this node has applied every entry of the given term that will ever be committed. */
     private boolean isTold(long term) {
         return state.suspect() == null && state.term() > term;
     }
 
-    /** Why a command can't be sent again; null if it can. */
+    /** Returns the error for a command that can't be sent again; null if it is safe to send the command again. */
     private @Nullable String error(Operation operation, boolean isTold) {
         if (operation.isReleased) {
             return null;
         }
-        // Of those that wait, all that were served in the log are answered already.
+        // Any blocked command that completed in the log has been answered already.
         if (operation.kind == Kind.WRITE && (!isTold || operation.sentIn != gaps || operation.waitsAtLeader)) {
             return UNKNOWN;
         }
         return isTold && operation.mayReturn() && !isOvertaken(operation) ? null : NOT_DONE;
     }
 
-    /** Whether a later command of the connection is done: the leader had refused this one, and that answer was lost. */
+    /**
+     * Whether a later command of the same connection has completed. In that case the leader had rejected this command,
+     * and the rejection was lost.
+     */
     private static boolean isOvertaken(Operation operation) {
         for (Operation later = operation.next; later != null; later = later.next) {
             if (later.forward && later.isDecided()) {
@@ -190,7 +203,7 @@ final class ForwardedWrites {
         return false;
     }
 
-    /** The node is stopping. */
+    /** Fails all unanswered operations, because the node is stopping. */
     void stop(Outcome outcome) {
         for (Unanswered each : unanswered) {
             for (Operation operation : each.operations) {

@@ -23,8 +23,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client in the node's process: a connection that returns replies as values. Sending threads take turns under a lock.
- * Futures are completed outside of it, as their callbacks may send again.
+ * An in-process client: a connection that returns replies as values. A lock serializes the sending threads. Futures are
+ * completed outside the lock, because their callbacks may send further commands.
  */
 public final class LocalClient implements InternalClient {
     private static final Answer BUSY =
@@ -34,14 +34,17 @@ public final class LocalClient implements InternalClient {
             refusal("UNKNOWN the client was closed before the answer; the command may take effect");
 
     private final ReentrantLock lock = new ReentrantLock();
-    /** In the order of their commands. Guarded by itself, as the machine stage removes from it. */
+    /**
+     * The futures of the unanswered commands, in order. Guarded by its own monitor, because the state machine thread
+     * removes from it.
+     */
     private final Queue<CompletableFuture<Answer>> waiting = new ArrayDeque<>();
-    /** Under the lock: replies written by the sending thread. */
+    /** The completions of replies that the sending thread has written. Guarded by the lock. */
     private final List<Runnable> completions = new ArrayList<>();
 
     private final String remote;
     private final ClientCommands commands;
-    /** Whether it acts for somebody else, who can log in. */
+    /** Whether this client acts for a remote client, which can log in. */
     private final boolean isGuest;
 
     private volatile boolean reading = true;
@@ -52,9 +55,9 @@ public final class LocalClient implements InternalClient {
     }
 
     /**
-     * Creates a client that acts for another one, with the rights of its user.
+     * Creates a client that acts for a remote client, with the permissions of that client's user.
      *
-     * @param remote that one's address
+     * @param remote the remote client's address
      */
     public LocalClient(ClientContext context, MachineRunner machines, String remote) {
         this(context, machines, remote, true, new Visitor(context.door(), remote, () -> "addr=" + remote));
@@ -75,28 +78,31 @@ public final class LocalClient implements InternalClient {
         context.connections().opened(this, commands);
     }
 
-    /** For the engine's own commands; it does not count as a client. */
+    /** Creates a client for the node's internal commands, which is not counted in the client statistics. */
     static LocalClient ofEngine(ClientContext context, MachineRunner machines) {
         return new LocalClient(context, machines, "engine", false, null);
     }
 
-    /** The same for writes that only this node can make: they are forwarded even if clients are redirected. */
+    /**
+     * Creates an internal client for writes that only this node can issue. Its writes are forwarded to the leader even
+     * if ordinary clients are redirected.
+     */
     static LocalClient toLeader(ClientContext context, MachineRunner machines) {
         LocalClient client = ofEngine(context, machines);
         client.commands.replies().alwaysForward();
         return client;
     }
 
-    /** Lets its commands wait a while if no leader is known. */
+    /** Makes this client's commands wait for a limited time if no leader is known. */
     void waitForLeaders() {
         commands.replies().waitForLeaders();
     }
 
     /**
-     * Whether somebody may run a command.
+     * Whether the given credentials permit a command.
      *
      * @param user the user's name; empty for {@code default}
-     * @param password the user's password; empty if none was given
+     * @param password the user's password; empty if no password was given
      */
     public boolean may(String user, String password, Command command) {
         boolean isStranger = user.isEmpty() && password.isEmpty();
@@ -147,7 +153,7 @@ public final class LocalClient implements InternalClient {
         });
     }
 
-    /** There is no transport to handle it. */
+    /** Handles {@code AUTH}, which the transport would handle for a network client. */
     private void login(Command command) {
         int last = command.count() - 1;
         String error = last < 0 || last > 1
@@ -232,7 +238,7 @@ public final class LocalClient implements InternalClient {
                 for (Answer result : replies.take()) {
                     CompletableFuture<Answer> answer = waiting.poll();
                     if (answer == null) {
-                        // The client was closed meanwhile, which answered all.
+                        // The client was closed meanwhile, which has completed all futures.
                         break;
                     }
                     now.add(() -> answer.complete(result));

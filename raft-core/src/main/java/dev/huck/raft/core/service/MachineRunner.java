@@ -53,11 +53,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The machine stage: applies committed entries and answers clients, keeping the order of each connection.
+ * Runs the state machine thread, which applies committed entries and answers clients in the order of each connection.
  *
- * <p>Methods hand work over and return; the stage processes it in batches. A write is answered when it is applied,
- * everything else when it reaches the head of its connection's queue. Queues are processed at the end of a batch, and
- * before a write of the same connection is applied, so that no waiting read sees a later write.
+ * <p>The methods queue work and return; the thread processes the work in batches. A write is answered when it is
+ * applied, and any other command when it reaches the head of its connection's queue. A queue is processed at the end of
+ * a batch, and also before a write of the same connection is applied, so that no pending read sees a later write.
  */
 public final class MachineRunner implements ReplicatedMachine {
     private static final int TASKS_A_TURN = 4096;
@@ -70,7 +70,10 @@ public final class MachineRunner implements ReplicatedMachine {
     private final Dispatcher dispatcher;
     private final SnapshotTaker snapshots;
     private final Agreement agreement;
-    /** A separate stage from other files, as saving a large state takes long. */
+    /**
+     * Snapshots are written on their own thread, not on the thread for other files, because saving a large state takes
+     * long.
+     */
     private final Stage savingStage;
 
     private final Replicator replicator;
@@ -82,9 +85,9 @@ public final class MachineRunner implements ReplicatedMachine {
     private final ConnectedClients clients;
     private final PendingConnections pending;
     private final Metrics metrics;
-    /** The last entry that the node had before its start. */
+    /** The last index in this node's log at startup. */
     private long loggedBefore = Long.MAX_VALUE;
-    /** Whether that is applied. */
+    /** Whether all entries that were in the log at startup are applied. */
     private boolean isSettled;
 
     private final Timekeeper timekeeper;
@@ -92,12 +95,12 @@ public final class MachineRunner implements ReplicatedMachine {
     private final EntryRunner entries;
     private final PutBacks putBacks;
     private final HeapGuard heap;
-    /** Whether the machine's position has changed since the last turn. */
+    /** Whether the applied position has changed in the current batch. */
     private boolean moved;
 
-    // Thread-safe.
+    // The following fields are read by other threads.
     private volatile long appliedIndex;
-    /** The version of the machine's commands in use; 0 until everything is applied that the node had before its start. */
+    /** The state machine's command version in use; 0 until all entries that were in the log at startup are applied. */
     private volatile int versionInUse;
 
     /**
@@ -200,7 +203,8 @@ public final class MachineRunner implements ReplicatedMachine {
     /**
      * Restores the newest intact snapshot. Called before the node starts, by the thread that opens it.
      *
-     * @throws HuckException.StartFailed if the machine rejects it, or the supplier does not create new machines
+     * @throws HuckException.StartFailed if the state machine rejects the snapshot, or if the supplier does not create a
+     *     new instance
      */
     public void boot() {
         try {
@@ -266,18 +270,24 @@ public final class MachineRunner implements ReplicatedMachine {
         return state.suspect();
     }
 
-    /** Why a write is not proposed now; null if it is. Thread-safe. */
+    /**
+     * Returns the error reply for a write that must not be proposed now; null if the write may be proposed.
+     * Thread-safe.
+     */
     @Nullable
     String refusal(Command write) {
         return heap.refusal(write);
     }
 
-    /** The replicated time of the last write. Machine stage. */
+    /** Returns the replicated time of the last applied write. State machine thread only. */
     public long replicatedNanos() {
         return state.readContext().nanos();
     }
 
-    /** Reports the number of client sessions and their memory. Machine stage. */
+    /**
+     * Reports the number and the memory of client sessions and blocked commands, for {@code INFO}. State machine thread
+     * only.
+     */
     public void sessionFigures(BiConsumer<String, Object> line) {
         line.accept("raft_client_sessions", state.sessions().size());
         line.accept("raft_client_session_bytes", state.sessions().bytes());
@@ -285,17 +295,19 @@ public final class MachineRunner implements ReplicatedMachine {
         line.accept("raft_waiting_command_bytes", state.waiting().bytes());
     }
 
-    /** The version of the machine's commands in use; 0 if this node does not know yet. Thread-safe. */
+    /**
+     * Returns the state machine's command version in use; 0 if this node does not know the version yet. Thread-safe.
+     */
     int versionInUse() {
         return versionInUse;
     }
 
     /**
-     * Sends operations on to the loop, which may forward them to the leader. Keeps their order, and waits for earlier
-     * operations where needed.
+     * Passes operations to the replicator by way of the state machine thread, which keeps their order and holds them
+     * back behind earlier operations where needed.
      *
-     * @param replies of their connection
-     * @param operations in order
+     * @param replies the queue of the operations' connection
+     * @param operations the operations, in the order of their connection
      */
     void depart(ReplyQueue replies, List<Operation> operations) {
         inbox.post(() -> dispatcher.send(replies, operations));
@@ -370,12 +382,12 @@ public final class MachineRunner implements ReplicatedMachine {
         });
     }
 
-    /** Runs a task on this stage after a while. */
+    /** Runs a task on the state machine thread after a delay. */
     public void later(long nanos, Runnable task) {
         stage.schedule(nanos, () -> inbox.post(task));
     }
 
-    /** Whether all members know messages, ticks and commands that wait. Thread-safe. */
+    /** Whether all members support pub/sub messages, ticks, blocking commands and ACL users. Thread-safe. */
     public boolean allSpeak() {
         return state.allWait();
     }
@@ -390,7 +402,10 @@ public final class MachineRunner implements ReplicatedMachine {
         answers.push(replies, message);
     }
 
-    /** Writes a command of the engine's own to the log, for commands that do more than that. Thread-safe. */
+    /**
+     * Writes an internal command to the log, for a built-in command that needs the result for further work.
+     * Thread-safe.
+     */
     public CompletionStage<Result> write(Command command) {
         InternalClient client = clients.openInternal();
         return client.write(command).thenApply(answer -> {
@@ -399,7 +414,7 @@ public final class MachineRunner implements ReplicatedMachine {
         });
     }
 
-    /** Ends a command that waits, as its client has left. Thread-safe. */
+    /** Cancels a blocked command whose client has disconnected. Thread-safe. */
     void cancel(CommandId waiting) {
         Command cancel = EngineCommands.cancel(waiting);
         write(cancel).thenAccept(result -> {
@@ -409,7 +424,7 @@ public final class MachineRunner implements ReplicatedMachine {
         });
     }
 
-    /** Completed on this stage after a while. Thread-safe. */
+    /** Returns a future that the state machine thread completes after a delay. Thread-safe. */
     CompletionStage<Void> after(long nanos) {
         CompletableFuture<Void> time = new CompletableFuture<>();
         stage.schedule(nanos, () -> time.complete(null));
@@ -423,11 +438,11 @@ public final class MachineRunner implements ReplicatedMachine {
             door.settle();
         }
         if (isSettled && !state.configuration().members().isEmpty()) {
-            versionInUse = Math.max(versionInUse, state.configuration().machine()); // It is never lowered.
+            versionInUse = Math.max(versionInUse, state.configuration().machine()); // The version is never lowered.
         }
     }
 
-    /** Processes a connection whose queue has changed. */
+    /** Asks the state machine thread to process a connection whose queue has changed. Thread-safe. */
     void wake(ReplyQueue replies) {
         inbox.post(() -> pending.touch(replies));
     }
@@ -445,7 +460,7 @@ public final class MachineRunner implements ReplicatedMachine {
         inbox.post(answers::stop);
         inbox.post(clients::stopPreparations);
         inbox.post(putBacks::stop);
-        // After the end of the turn, so that replies are still sent.
+        // Close after the end of the current batch, so that its replies are still sent.
         inbox.post(() -> stage.execute(() -> {
             stage.close();
             clients.closeInProcess();
@@ -471,7 +486,7 @@ public final class MachineRunner implements ReplicatedMachine {
 
     private void turn(List<Runnable> tasks) {
         tasks.forEach(Runnable::run);
-        if (moved) { // Before the replies: what a client asks next must find its write applied.
+        if (moved) { // Publish the index before the replies, so that a client's next request finds its write applied.
             metrics.add("entries_applied", Math.max(0, state.index() - appliedIndex));
             appliedIndex = state.index();
         }

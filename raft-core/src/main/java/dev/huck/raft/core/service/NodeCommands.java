@@ -2,7 +2,10 @@ package dev.huck.raft.core.service;
 
 import dev.huck.raft.api.Command;
 
-/** The commands that the node answers itself, whatever its machine. Looked up before the machine's. */
+/**
+ * The table of the built-in commands, which the node answers itself with any state machine. A command is looked up in
+ * this table before it is routed to the state machine.
+ */
 public interface NodeCommands {
 
     /** Looks a command up among the commands of the node and its transport. Thread-safe. */
@@ -16,10 +19,10 @@ public interface NodeCommands {
     boolean submit(ClientCommands client, Command command);
 
     /**
-     * Whether a client may use a command of the node's although there are too many clients.
+     * Whether a built-in command is allowed on a connection that exceeds the client limit.
      *
-     * @param command the command; its subcommand makes no difference
-     * @return true if it has the flag {@code while_full}
+     * @param command the command; its subcommand is ignored
+     * @return true if the command has the flag {@code while_full}
      */
     boolean servesWhileFull(Command command);
 }

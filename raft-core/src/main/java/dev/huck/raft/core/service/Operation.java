@@ -22,188 +22,222 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command in progress, in its connection's queue until its reply is written. Created by the connection's thread;
- * afterwards each field belongs to the stage named in its comment.
+ * A client's command in progress, which stays in its connection's queue until its reply is written. The connection's
+ * thread creates the operation; afterwards each field belongs to the thread named in the field's comment.
  */
 public final class Operation implements Request {
-    /** Approximate memory of the object itself with a short reply, so that empty commands are not free. */
+    /**
+     * The approximate memory of an operation with a short reply, in bytes, so that even empty commands count against
+     * the budget.
+     */
     static final int OVERHEAD = 384;
 
-    /** What a command needs. */
+    /** The type of an operation, by what it needs before it can be answered. */
     public enum Kind {
-        /** An entry in the log. */
+        /** A write needs a committed log entry. */
         WRITE,
-        /** A sufficiently recent state. */
+        /** A read needs a sufficiently recent state. */
         READ,
-        /** Only its turn. */
+        /** A local operation only needs the earlier operations to be answered. */
         LOCAL
     }
 
-    /** Its progress. */
+    /** The stages through which an operation passes until it is answered. */
     enum State {
-        /** In the loop, or in a stage that will complete it. */
+        /** The operation waits for the replicator, or for another thread to complete it. */
         WAITING,
-        /** May run in its turn; a read also waits until its index is applied. */
+        /**
+         * The operation may run when it reaches the head of the queue; a read also waits until its index is applied.
+         */
         READY,
-        /** The reply is an error. */
+        /** The operation has failed, and its reply is an error. */
         FAILED,
-        /** Ran before its turn; the reply is recorded. */
+        /** The operation has run before reaching the head of the queue, and its reply is buffered. */
         DONE,
-        /** Answered and removed from the queue. */
+        /** The operation is answered and removed from the queue. */
         GONE
     }
 
     public final ReplyQueue replies;
     public final Kind kind;
-    /** The command of a write or read; null once answered. */
+    /** The command of a write or read; null once the operation is answered. */
     @Nullable
     public Command command;
-    /** Reads only. */
+    /** The consistency level of a read; null for other operations. */
     public final @Nullable Consistency consistency;
-    /** Reads only: the maximum age of the state, in nanoseconds; below 0 for no limit. */
+    /** The maximum staleness that a read accepts, in nanoseconds; negative for no limit. */
     final long maxStale;
-    /** Reads only: the index that must be applied, at any consistency. */
+    /** The index that must be applied before a read runs, at any consistency level. */
     public final long minIndex;
     /**
-     * Its memory in bytes. Set by the connection's thread until the operation is visible to the machine stage, then
-     * constant.
+     * The operation's memory in bytes. The connection's thread may change it until the operation becomes visible to the
+     * state machine thread.
      */
     public long cost = OVERHEAD;
 
-    /** From the routing pass: writes the reply of a write, or of a read with a query. */
+    /** The function from the routing pass that writes the reply of a write, or of a read with a query. */
     @Nullable
     Responder<Object> responder;
 
-    /** Reads only; bound to the machine instance that routed it. */
+    /** The query of a read, which is bound to the state machine instance that routed the read. */
     @Nullable
     Query<Object> query;
 
-    /** Query and reply in one function, and its argument. */
+    /** A read's handler that both queries and replies, and the handler's argument. */
     @Nullable
     ReadHandler reader;
 
     @Nullable
     Command argument;
 
-    /** Starts the asynchronous work of a local operation, once everything before it is answered. */
+    /** Starts the asynchronous work of a local operation, once all earlier operations are answered. */
     @Nullable
     Supplier<CompletionStage<Consumer<Reply>>> starter;
 
-    /** The next one in the queue. */
+    /** The next operation in the connection's queue. */
     volatile @Nullable Operation next;
 
-    /** Machine stage: writes the reply of a local operation. */
+    /** Writes the reply of a local operation. State machine thread only. */
     @Nullable
     Consumer<ReplySink> local;
 
-    /** Machine stage. */
+    /** The operation's progress. State machine thread only. */
     State state;
 
-    /** Machine stage: the read index. */
+    /** The read index of a read, or the index that a relayed reply reflects. State machine thread only. */
     long index;
 
-    /** Machine stage: the term at which a read was admitted under a lease. */
+    /** The term of the leader lease that admitted a read. State machine thread only. */
     long term;
 
-    /** The number of earlier reads on its connection. Set when it is queued. */
+    /** The number of earlier reads on the same connection. Set when the operation is queued. */
     long readsBefore;
 
-    /** Whether it is forwarded to the leader instead of this node's own core. Machine stage, then loop. */
+    /**
+     * Whether the operation is forwarded to the leader instead of going to this node's consensus core. Written by the
+     * state machine thread, then read by the Raft event loop.
+     */
     public boolean forward;
 
-    /** The command to forward, as the operation may be answered before it is sent. Machine stage, then loop. */
+    /**
+     * A second reference to the command to forward, because the operation may be answered before it is sent. Written by
+     * the state machine thread, then taken by the Raft event loop.
+     */
     @Nullable
     public Command outgoing;
 
-    /** By which the node of its client recognizes a write in the log that is forwarded, or may wait. Machine stage, then loop. */
+    /**
+     * The tag by which the client's node recognizes a forwarded or blocking write in the log. Written by the state
+     * machine thread, then read by the Raft event loop.
+     */
     @Nullable
     Origin origin;
 
-    /** Set before it is queued, and by the machine stage before it is sent again. */
+    /**
+     * The priority among blocking commands. Set before the operation is queued, and by the state machine thread before
+     * it is dispatched again.
+     */
     long rank = NO_RANK;
 
-    /** Machine stage: what {@link ForwardedWrites} had seen when it was sent. */
+    /** The number of log gaps that this node had seen when it forwarded the operation. State machine thread only. */
     long sentIn;
 
-    /** Machine stage: whether a read can no longer see any later command. */
+    /** Whether this read is certain not to see a later command of its connection. State machine thread only. */
     boolean settled;
 
     /**
-     * How many operations of its connection had been given back, and were submitted again before it. Set when it is
+     * The number of the connection's operations that had been returned and requeued before this operation was
      * submitted.
      */
     int order;
 
-    /** Machine stage, then loop: whether it has waited for a leader for long enough. */
+    /**
+     * Whether the operation's timeout for waiting for a leader has expired. Written by the state machine thread, then
+     * read by the Raft event loop.
+     */
     boolean isOverdue;
 
-    /** Machine stage: whether {@link #takenAt} is set for a write. */
+    /** Whether {@link #takenAt} is set for a write. State machine thread only. */
     boolean isTaken;
 
-    /** Machine stage: whether it has been sent on, and is not back. */
+    /** Whether the operation was dispatched and has not been returned. State machine thread only. */
     boolean isSent;
 
-    /** Machine stage: whether it was given back. */
+    /** Whether the replicator has ever returned the operation. State machine thread only. */
     boolean wasReturned;
 
-    /** Reads only: whether they depend on who has sent them, which no other node knows. Set before it is queued. */
+    /**
+     * Whether a read depends on its caller's identity, which no other node knows. Set before the operation is queued.
+     */
     boolean isPersonal;
 
-    /** When a read arrived, in nanoseconds, set when it is queued; for a write, when it was ready to be sent on. */
+    /**
+     * The start of the operation's timeouts, in nanoseconds: the arrival of a read, or the time at which a write was
+     * ready to be dispatched.
+     */
     long takenAt;
 
-    /** When its batch arrived, in nanoseconds. Set when it is queued. */
+    /** The time at which the operation's batch arrived, in nanoseconds. Set when the operation is queued. */
     long arrivedAt;
 
-    /** Machine stage: whether the state was too old for a read, and since when it counts as waiting. */
+    /**
+     * Whether the state was too old for this read, and the time since which the read counts as waiting. State machine
+     * thread only.
+     */
     boolean early;
 
     long earlyAt;
 
-    /** Machine stage: the error of a failed one. */
+    /** The error reply of a failed operation. State machine thread only. */
     @Nullable
     String error;
 
-    /** Machine stage: a failed write that may still take effect. */
+    /** Whether this is a failed write that may still take effect. State machine thread only. */
     boolean outcomeUnknown;
 
-    /** Machine stage: the reply, if it ran before its turn. */
+    /** The buffered reply of an operation that ran before reaching the head of the queue. State machine thread only. */
     @Nullable
     RecordedReply recorded;
 
-    /** Whether commands after it on its connection have to wait until it is answered. */
+    /**
+     * Whether later commands of the connection must wait until this operation is answered, because it may block or is
+     * being prepared.
+     */
     boolean holdsBack;
 
-    /** Machine stage: whether a read has had its time written to the log. */
+    /** Whether a tick has been written to the log for this read. State machine thread only. */
     boolean isTimed;
 
-    /** Machine stage: told when the client of a command that is being prepared leaves. */
+    /** Runs if the client disconnects while its command is being prepared. State machine thread only. */
     Runnable leaves = () -> {};
 
-    /** Machine stage: whether its client has left, and the leader is told. */
+    /** Whether the leader has been notified that the client has disconnected. State machine thread only. */
     boolean abandoned;
 
-    /** Machine stage: whether it is known that the machine's reply does not reach the client. */
+    /** Whether the state machine's reply is known not to reach the client. State machine thread only. */
     boolean isOrphan;
 
-    /** Machine stage: to be told when the machine's reply is passed on. */
+    /** Is notified when the state machine's reply has been sent to the client. State machine thread only. */
     @Nullable
     DeliveryListener receipt;
 
-    /** Machine stage: the place in the log of a write that waits for others; null for any other. */
+    /** The log position of a blocked write; null for any other operation. State machine thread only. */
     @Nullable
     CommandId waiting;
 
-    /** Machine stage: whether it has begun to wait for others, under any leader. */
+    /** Whether the write has ever blocked, under any leader. State machine thread only. */
     boolean hasWaited;
 
-    /** Machine stage: whether a forwarded one waits for others. */
+    /** Whether this forwarded write is blocked at the leader. State machine thread only. */
     boolean waitsAtLeader;
 
-    /** Machine stage: whether it has waited in vain under an earlier leader, and is about to be sent to the next. */
+    /**
+     * Whether a leader change has cancelled this blocked write, which is about to be sent to the next leader. State
+     * machine thread only.
+     */
     boolean isReleased;
 
-    /** The machine instance that routed a read. */
+    /** The epoch of the state machine instance that routed a read. */
     final int epoch;
 
     private Operation(
@@ -246,7 +280,7 @@ public final class Operation implements Request {
             long minIndex,
             RecordingApplier routed,
             int epoch) {
-        // A stale read needs no confirmation, only its turn.
+        // A low-consistency read needs no confirmation from the leader.
         State state = consistency == Consistency.LOW ? State.READY : State.WAITING;
         return new Operation(
                 replies, Kind.READ, state, command, consistency, maxStale, minIndex, routed, null, null, epoch);
@@ -332,7 +366,10 @@ public final class Operation implements Request {
         replies.willReturn();
     }
 
-    /** Routes a read again, as the machine instance that did so is gone. Machine stage. */
+    /**
+     * Replaces a read's functions after it was routed again, because the state machine instance that first routed it
+     * was replaced. State machine thread only.
+     */
     void route(RecordingApplier routed) {
         responder = routed.responder();
         query = routed.query();
@@ -340,24 +377,27 @@ public final class Operation implements Request {
         argument = routed.command();
     }
 
-    /** Whether its reply is known. Machine stage. */
+    /** Whether the operation's reply is known. State machine thread only. */
     boolean isDecided() {
         return state == State.DONE || state == State.FAILED || state == State.GONE;
     }
 
-    /** Whether it has begun to wait for others, and its client sends no more. Such a client may be gone, and is treated as gone. */
+    /**
+     * Whether the write has blocked and its client has stopped sending. Such a client may have disconnected, and is
+     * treated as disconnected.
+     */
     boolean isDeserted() {
         return holdsBack && hasWaited && replies.isLeaving();
     }
 
-    /** Whether the loop has to see it. */
+    /** Whether the operation must go through the replicator. */
     boolean isForReplicator() {
         return kind == Kind.WRITE || (kind == Kind.READ && consistency != Consistency.LOW);
     }
 
     /**
-     * Marks it as answered. The queue keeps the last operation as a link to the next one while the client is idle, so
-     * it must not hold anything big. Machine stage.
+     * Marks the operation as answered and drops its references. The queue keeps the last operation as a link while the
+     * client is idle, so an answered operation must not hold large objects. State machine thread only.
      */
     void gone() {
         state = State.GONE;
@@ -375,7 +415,7 @@ public final class Operation implements Request {
     void start(Consumer<Consumer<ReplySink>> whenEnded) {
         Supplier<CompletionStage<Consumer<Reply>>> work = starter;
         if (work == null) {
-            throw new AssertionError("nothing to start");
+            throw new AssertionError("the operation has no asynchronous work to start");
         }
         CompletionStage<Consumer<Reply>> stage;
         try {
@@ -392,7 +432,7 @@ public final class Operation implements Request {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
         String message = cause.getMessage();
-        // The messages of Huck's own exceptions are for clients and start with a code word.
+        // The messages of Huck's own exceptions are meant for clients and start with an error code.
         String text = cause instanceof HuckException && message != null ? message : Faults.inReply("a command", cause);
         return sink -> sink.error(text);
     }

@@ -3,22 +3,22 @@ package dev.huck.raft.core.service;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection's operations in order, as a linked list. The connection's thread appends; the machine stage removes.
- * Lock-free: each link is written once by one side and read by the other.
+ * The operations of one connection in order, as a linked list. The connection's thread appends and the state machine
+ * thread removes. The queue is lock-free: each link is written once by the producer and read by the consumer.
  */
 final class OperationQueue {
-    /** Producer: the last one added. */
+    /** The last operation that was added. Producer only. */
     private @Nullable Operation tail;
-    /** Consumer: the last one removed; the next one is the head. */
+    /** The last operation that was removed; its successor is the head of the queue. Consumer only. */
     private @Nullable Operation taken;
-    /** The first one ever added, until something is removed. */
+    /** The first operation that was ever added; null after the first removal. */
     private volatile @Nullable Operation first;
 
     /**
-     * Appends a linked chain of operations. Connection's thread.
+     * Appends a linked chain of operations. Connection's thread only.
      *
-     * @param from its first
-     * @param to its last
+     * @param from the first operation of the chain
+     * @param to the last operation of the chain
      */
     void add(Operation from, Operation to) {
         Operation last = tail;
@@ -30,18 +30,18 @@ final class OperationQueue {
         }
     }
 
-    /** @return the oldest one, or null. Machine stage */
+    /** Returns the oldest operation; null if the queue is empty. State machine thread only. */
     @Nullable
     Operation head() {
         Operation before = taken;
         return before == null ? first : before.next;
     }
 
-    /** Removes the oldest one, which must exist. Machine stage. */
+    /** Removes the oldest operation, which must exist. State machine thread only. */
     void pop() {
         Operation head = head();
         if (head == null) {
-            throw new AssertionError("nothing to take");
+            throw new AssertionError("the queue is empty");
         }
         if (taken == null) {
             first = null;

@@ -15,17 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a connection's commands in order and within its memory, and hands them on in batches. Connection's thread only; {@link
- * ReplyQueue} is the machine stage's half.
+ * Keeps a connection's commands in order and within the memory budget, and passes them on in batches. Connection's
+ * thread only; {@link ReplyQueue} is the counterpart on the state machine thread.
  *
- * <p>{@link Flow#isIdle} decides which thread may write replies. While nothing is in progress, it is the connection's
- * thread, which then answers at once what needs no other stage; else it is the machine stage. Operations become visible
- * to the machine stage at the end of a batch, after the connection's thread has flushed its own replies. They count as
- * finished after the machine stage has flushed. So the two never write at the same time.
+ * <p>{@link Flow#isIdle} decides which thread may write replies. While no command is in progress, the connection's
+ * thread may write, and answers at once any command that needs no other thread; otherwise the state machine thread
+ * writes. Operations become visible to the state machine thread at the end of a batch, after the connection's thread
+ * has flushed its own replies. They count as finished after the state machine thread has flushed. So the two threads
+ * never write at the same time.
  */
 final class Pipeline {
     private static final Logger LOG = LoggerFactory.getLogger(Pipeline.class);
-    /** Messages up to this length are covered by an operation's overhead. */
+    /** Error messages up to this length are covered by an operation's fixed memory overhead. */
     private static final int SHORT = 100;
 
     private static final String BUSY =
@@ -38,11 +39,11 @@ final class Pipeline {
     private final Flow flow;
     private final ReplyQueue replies;
     private final Batch batch;
-    /** Those of the batch that need the log or the leader. */
+    /** The operations of the current batch that need the log or the leader. */
     private List<Operation> forReplicator = new ArrayList<>();
 
     private boolean wrote;
-    /** Whether the batch has a command that holds back later ones. */
+    /** Whether the current batch has a command that holds back later commands. */
     private boolean holds;
 
     private boolean dropped;
@@ -64,12 +65,12 @@ final class Pipeline {
         this.batch = new Batch(flow, clock);
     }
 
-    /** Whether it takes no more commands. */
+    /** Whether the connection accepts no more commands. */
     boolean isClosed() {
         return replies.isClosed() || dropped;
     }
 
-    /** Adds a command that is being prepared. Later ones wait for it. */
+    /** Adds a command that has to be prepared first. Later commands wait until it is answered. */
     void prepared(Operation operation, Command command) {
         holdBack(operation, true);
         if (enqueue(operation, command) && operation.holdsBack) {
@@ -77,18 +78,24 @@ final class Pipeline {
         }
     }
 
-    /** Answers with an error of the node, in its turn. */
+    /** Queues an error reply, after the replies to earlier commands. */
     void error(String message) {
         error(message, sink -> sink.error(message));
     }
 
-    /** Later commands of the connection wait until this one is answered. The leader does that only for clients of its own. */
+    /**
+     * Makes later commands of the connection wait until this operation is answered. The leader does not do so for
+     * forwarded commands, because the follower already does.
+     */
     void holdBack(Operation operation, boolean isNeeded) {
         operation.holdsBack = isNeeded && replies.term == 0;
         holds |= operation.holdsBack;
     }
 
-    /** Refuses early what would fail anyway, before it takes memory. */
+    /**
+     * Adds an operation that needs the replicator. An operation that would fail anyway is rejected early, before it
+     * takes memory.
+     */
     void forReplicator(Operation operation, Command command) {
         String refusal = machines.suspect();
         if (refusal == null && operation.isWrite()) {
@@ -101,7 +108,7 @@ final class Pipeline {
         }
     }
 
-    /** Adds an operation to the batch, or refuses it in its turn if there is no memory for its command. */
+    /** Adds an operation to the batch, or queues a BUSY reply if the budget has no memory for the command. */
     boolean enqueue(Operation operation, Command command) {
         if (batch.add(operation, command)) {
             return true;
@@ -112,8 +119,8 @@ final class Pipeline {
     }
 
     /**
-     * Adds an operation that can't be refused and takes little memory. If even that is not available, closes the
-     * connection, and the client only gets the replies before it.
+     * Adds a small operation that must not be rejected. If even that little memory is unavailable, the connection is
+     * closed, and the client gets only the earlier replies.
      */
     void enqueueAnyway(Operation operation) {
         if (!batch.addAnyway(operation)) {
@@ -123,7 +130,7 @@ final class Pipeline {
         }
     }
 
-    /** Answers in its turn, with direct access to the sink. */
+    /** Queues a reply that is written directly to the sink, after the replies to earlier commands. */
     void reply(Consumer<ReplySink> respond) {
         if (isClosed()) {
             return;
@@ -135,7 +142,7 @@ final class Pipeline {
         }
     }
 
-    /** Reads and answers nothing more for a while. */
+    /** Stops reading from the connection and answering its commands for the given time. */
     void pause(long nanos) {
         flow.suspendReading();
         enqueueAnyway(Operation.deferred(replies, () -> machines.after(nanos).thenApply(done -> {
@@ -144,7 +151,7 @@ final class Pipeline {
         })));
     }
 
-    /** Whether no command is in progress, so that this thread may answer at once. */
+    /** Whether no command is in progress, so that the connection's thread may reply at once. */
     boolean isIdle() {
         return batch.isEmpty() && flow.isIdle();
     }
@@ -159,7 +166,7 @@ final class Pipeline {
         }
     }
 
-    /** Answers in its turn, on any thread. */
+    /** Queues a reply that any thread may write, after the replies to earlier commands. */
     void answer(Consumer<? super Reply> respond, Command command) {
         Consumer<ReplySink> write = sink -> replies.guard().run(sink, respond, command);
         if (isIdle()) {
@@ -177,7 +184,7 @@ final class Pipeline {
             answerNow(write);
             return;
         }
-        // A long message may contain anything that the client has sent.
+        // A long error message may quote anything that the client has sent, so it counts against the budget.
         long length = message.length() <= SHORT ? 0 : 2L * message.length();
         boolean kept = flow.hasRoomFor(length);
         Operation error = Operation.local(replies, kept ? write : sink -> sink.error(BUSY));
@@ -192,7 +199,7 @@ final class Pipeline {
         }
         List<Operation> toReplicator = forReplicator;
         if (!from.isForReplicator()) {
-            // Everything before it may already be answered, and then nothing else would trigger it.
+            // All earlier operations may be answered already, and then no other event would trigger this operation.
             machines.wake(replies);
         }
         if (!toReplicator.isEmpty()) {
@@ -211,12 +218,15 @@ final class Pipeline {
         flow.pauseIfFull();
     }
 
-    /** Commands must not overtake those that already wait. */
+    /**
+     * Whether new commands must queue for a leader, so that they do not overtake commands that already wait for a
+     * leader.
+     */
     private boolean mustWaitForLeader() {
         return replies.waitsForLeaders() && replicator.leaderPatience() > 0;
     }
 
-    /** The batch has ended: sends this thread's replies, and hands the rest on. */
+    /** Ends the batch: flushes the replies written by the connection's thread, and passes the other operations on. */
     void flush() {
         if (wrote) {
             wrote = false;
@@ -225,14 +235,14 @@ final class Pipeline {
         publish();
     }
 
-    /** The client is gone. Its last commands are still executed. */
+    /** Marks the connection as closed. The client's last commands are still executed. */
     void close() {
         wrote = false;
         publish();
         replies.close();
     }
 
-    /** The memory of the operations, recalculated. */
+    /** Recomputes the memory that the connection's operations hold, in bytes. */
     long heldBytesAnew() {
         return replies.heldBytesAnew() + batch.heldBytesAnew();
     }

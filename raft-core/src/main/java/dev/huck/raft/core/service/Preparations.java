@@ -22,13 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out, on threads of their own, which commands are executed in place of others, and executes them. Such work may take
- * long, so a connection shares its thread with few others. Machine stage only, unless stated otherwise.
+ * Runs the state machine's {@code prepare} tasks on worker threads, and executes the command that each task returns in
+ * place of the original command. A task may take long, so a connection shares its worker thread with few other
+ * connections. State machine thread only, unless stated otherwise.
  */
 public final class Preparations {
     private static final Logger LOG = LoggerFactory.getLogger(Preparations.class);
     private static final int THREADS = 16;
-    /** A prepared command may have to be prepared itself, but not forever. */
+    /** A prepared command may need preparation again, up to this depth. */
     private static final int MOST_IN_A_ROW = 16;
 
     private final Environment environment;
@@ -39,13 +40,14 @@ public final class Preparations {
     }
 
     /**
-     * Describes the work for a command whose turn has not come yet. Connection's thread.
+     * Creates the preparation of a command, which starts when the command reaches the head of its queue. Connection's
+     * thread only.
      *
-     * @param replies of its connection
-     * @param caller its client
-     * @param work gives the other command
-     * @param wanted the read options for that
-     * @return the work, not begun
+     * @param replies the queue of the command's connection
+     * @param caller the command's client
+     * @param work computes the command to execute instead
+     * @param wanted the read options for the computed command
+     * @return the preparation, not started yet
      */
     Execution of(
             ClientContext context,
@@ -75,7 +77,7 @@ public final class Preparations {
         }
     }
 
-    /** A connection for one command, which keeps the reply. */
+    /** One preparation. It acts as a connection for the single prepared command, and buffers that command's reply. */
     final class Execution implements ClientConnection, OneReplyEach {
         private final ClientContext context;
         private final MachineRunner machines;
@@ -88,7 +90,7 @@ public final class Preparations {
         private final ReadOptions wanted;
         private final ReplyBytes bytes = new ReplyBytes();
         private final CompletableFuture<Consumer<Reply>> reply = new CompletableFuture<>();
-        /** Set on the work's stage. */
+        /** The handler of the prepared command. Set on the worker thread. */
         private @Nullable ClientCommands commands;
 
         private boolean left;
@@ -111,7 +113,7 @@ public final class Preparations {
             this.wanted = wanted;
         }
 
-        /** Begins when it is the command's turn; returns what writes the reply. */
+        /** Starts the preparation, and returns a future for the function that writes the reply. */
         CompletionStage<Consumer<Reply>> begin() {
             long seen = Math.max(outer.highestIndexShown, wanted.minIndex());
             ReadOptions reading = new ReadOptions(wanted.consistency(), wanted.maxStale(), seen);
@@ -119,7 +121,7 @@ public final class Preparations {
             return reply;
         }
 
-        /** The client has left: if its command waits for others, that ends. */
+        /** Cancels the prepared command if it is blocked, because the client has disconnected. */
         void leave() {
             stage(outer.number).execute(() -> {
                 left = true;
@@ -136,7 +138,7 @@ public final class Preparations {
             }
             Command command;
             try {
-                command = Objects.requireNonNull(work.call(), "it gave no command");
+                command = Objects.requireNonNull(work.call(), "the prepare task returned no command");
             } catch (Throwable e) {
                 if (!(e instanceof CommandException)) {
                     LOG.error("a command of {} could not be prepared", outer, e);
@@ -188,7 +190,7 @@ public final class Preparations {
 
         @Override
         public void setReading(boolean reading) {
-            // There is only one command.
+            // This connection carries only one command, so it needs no backpressure.
         }
 
         @Override

@@ -15,11 +15,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What a connection gets besides replies: messages of the channels that it subscribes to, and the commands of others if it
- * monitors them. From the first of these on, only the machine stage writes to it. Machine stage only.
+ * The pub/sub subscriptions and the {@code MONITOR} status of one connection, and the messages pushed to it. While the
+ * connection has any subscription, only the state machine thread writes to it. State machine thread only.
  */
 public final class PushedReplies implements Subscriptions.Subscriber {
-    /** What a subscription takes besides its name: entries in two sets and a map, and a set of subscribers. */
+    /**
+     * The memory of a subscription apart from its name, in bytes: entries in two sets and a map, and a set of
+     * subscribers.
+     */
     private static final int OVERHEAD = 400;
 
     private final ReplyQueue replies;
@@ -27,7 +30,7 @@ public final class PushedReplies implements Subscriptions.Subscriber {
     private final Subscriptions subscriptions;
     private final Map<Kind, Set<ByteBuffer>> names = new EnumMap<>(Kind.class);
     private final Budget budget;
-    /** The bytes that its subscriptions take. */
+    /** The bytes that this connection's subscriptions are charged to the memory budget. */
     private long held;
 
     private boolean monitors;
@@ -52,7 +55,10 @@ public final class PushedReplies implements Subscriptions.Subscriber {
         return names.getOrDefault(kind, Set.of());
     }
 
-    /** Subscribes to channels or patterns, and confirms each; or to none of them, if there is no memory for all. */
+    /**
+     * Subscribes to channels or patterns and confirms each subscription. If the budget has no memory for all of them,
+     * no subscription is added.
+     */
     public void subscribe(Kind kind, List<ByteBuffer> wanted, ReplySink to) {
         long more = wanted.stream()
                 .distinct()
@@ -74,7 +80,10 @@ public final class PushedReplies implements Subscriptions.Subscriber {
         changed();
     }
 
-    /** Unsubscribes from channels or patterns, or from all of the kind, and confirms each. */
+    /**
+     * Unsubscribes from the given channels or patterns, or from all of this type if the list is empty, and confirms
+     * each removal.
+     */
     public void unsubscribe(Kind kind, List<ByteBuffer> wanted, ReplySink to) {
         List<ByteBuffer> leaving = wanted.isEmpty() ? List.copyOf(of(kind)) : wanted;
         for (ByteBuffer name : leaving) {
@@ -93,12 +102,12 @@ public final class PushedReplies implements Subscriptions.Subscriber {
         changed();
     }
 
-    /** A pattern is kept a second time, for matching. */
+    /** Returns the memory of a subscription. A pattern counts twice, because a compiled copy is kept for matching. */
     private static long size(Kind kind, ByteBuffer name) {
         return OVERHEAD + name.remaining() * (kind == Kind.PATTERN ? 2L : 1L);
     }
 
-    /** Counts that many bytes from now on, and returns whether they fit. */
+    /** Sets the bytes charged to the memory budget, and returns whether they fit. */
     private boolean hold(long bytes) {
         long before = held;
         held = bytes;
@@ -112,14 +121,14 @@ public final class PushedReplies implements Subscriptions.Subscriber {
         to.integer(count(kind));
     }
 
-    /** Channels and patterns are counted together, as in Redis. */
+    /** Returns the subscription count for a confirmation. Channels and patterns are counted together, as in Redis. */
     private int count(Kind kind) {
         return kind == Kind.SHARD
                 ? of(kind).size()
                 : of(Kind.CHANNEL).size() + of(Kind.PATTERN).size();
     }
 
-    /** Whether somebody may hear all of it. */
+    /** Whether the user is permitted to receive all subscribed channels and patterns. */
     boolean isFor(Visitor visitor) {
         return names.entrySet().stream().allMatch(each -> each.getValue().stream()
                 .allMatch(name -> visitor.mayHear(Subscriptions.bytes(name), each.getKey() == Kind.PATTERN)));
@@ -130,14 +139,14 @@ public final class PushedReplies implements Subscriptions.Subscriber {
         replies.listens(monitors || subscribes, subscribes);
     }
 
-    /** From now on, the connection gets all commands of this node's clients. */
+    /** Makes the connection receive a {@code MONITOR} line for each command of this node's clients. */
     public void monitor() {
         monitors = true;
         subscriptions.monitor(this);
         changed();
     }
 
-    /** Ends everything, without confirmation. */
+    /** Ends all subscriptions and monitoring, without sending confirmations. */
     void end() {
         names.forEach((kind, some) -> some.forEach(name -> subscriptions.remove(kind, name, this)));
         names.values().forEach(Set::clear);

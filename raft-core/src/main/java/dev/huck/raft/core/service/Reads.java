@@ -22,8 +22,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs reads once the state is recent enough for them. An exception becomes an error for the client and has no other
- * consequence, as a read changes nothing. Machine stage only.
+ * Runs reads once the state is recent enough for them. An exception in a read only becomes an error reply, because a
+ * read changes nothing. State machine thread only.
  */
 final class Reads {
     private static final String MISSED =
@@ -61,14 +61,15 @@ final class Reads {
         this.lagPatience = options.requestTimeout().toNanos();
     }
 
-    /** How recent the state is known to be. */
+    /** Returns the tracker of how recent the state is known to be. */
     Freshness freshness() {
         return freshness;
     }
 
     /**
-     * Answers a read before a later write of its connection is applied. The write was proposed after the read arrived and is
-     * committed, so the state is recent enough at every consistency, except for an explicit minimum index.
+     * Answers a read just before a later write of the same connection is applied. That write was proposed after the
+     * read arrived and is committed, so the state is recent enough at every consistency level, unless the read names a
+     * higher minimum index.
      */
     void answerBefore(Operation write, Operation read, ReplySink sink, boolean atHead) {
         ReplyQueue replies = read.replies;
@@ -82,7 +83,7 @@ final class Reads {
         }
     }
 
-    /** Answers the read at the head of a queue; returns false if it has to wait. */
+    /** Answers the read at the head of a queue; returns false if the read has to wait. */
     boolean answer(ReplyQueue replies, Operation read, ReplySink sink) {
         String suspect = state.suspect();
         if (suspect != null) {
@@ -107,12 +108,12 @@ final class Reads {
         if (state.readEarly()) {
             sink.rewind(mark);
             read.state = State.WAITING;
-            read.isTimed = true; // The log's time will be later than the read, so that is good enough.
+            read.isTimed = true; // The tick's time will be later than the read's arrival, so one tick is enough.
             timekeeper.settle(() -> pending.markReady(List.of(read), read.index, read.term));
             return false;
         }
         if (read.consistency == Consistency.MEDIUM && read.term != 0 && !replicator.leaseValid(read.term)) {
-            // The node may have been paused since the lease was checked, and there may be a new leader with later
+            // The node may have been paused since the lease was checked, and a new leader may have committed later
             // writes.
             sink.rewind(mark);
             read.state = State.WAITING;
@@ -129,7 +130,10 @@ final class Reads {
         return read.consistency == Consistency.MEDIUM ? "reads_medium" : "reads_low";
     }
 
-    /** Returns why to give up a read for which too little is applied; empty while it should wait. */
+    /**
+     * Returns the error for a read that has waited too long for its index to be applied; empty while the read should
+     * keep waiting.
+     */
     private String lags(Operation read, long needed) {
         return isOverdue(read, lagPatience) ? tooEarly(needed) : "";
     }
@@ -143,7 +147,7 @@ final class Reads {
         if (read.maxStale < 0 || read.consistency != Consistency.LOW) {
             return false;
         }
-        isOverdue(read, replicator.stalePatience()); // records when it was first checked
+        isOverdue(read, replicator.stalePatience()); // Called to record the time of the first check.
         long since = read.earlyAt - read.maxStale;
         if (freshness.isSince(since)) {
             return false;
@@ -193,8 +197,9 @@ final class Reads {
     }
 
     /**
-     * Whether the state may include a write that was sent after this read: one that was answered with {@code UNKNOWN},
-     * one that came with a snapshot, or one that the leader has executed, if the read was forwarded and given back.
+     * Whether the state may include a write that the client sent after this read. That can be a write answered with
+     * {@code UNKNOWN}, a write included in an installed snapshot, or a write that the leader executed while this read
+     * was forwarded and returned.
      */
     private boolean mayHaveMissedItsPlace(Operation read, @Nullable Operation before) {
         boolean replaced = read.epoch != state.epoch();
@@ -218,7 +223,7 @@ final class Reads {
         guard.begin(sink);
         try {
             if (read.epoch != state.epoch()) {
-                // Its functions belong to a discarded machine instance, and would read from that.
+                // The read's functions belong to a discarded state machine instance, and would read its outdated state.
                 routeAnew(read, command, state.machine());
             }
             Query<Object> query = read.query;

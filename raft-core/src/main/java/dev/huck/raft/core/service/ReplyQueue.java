@@ -19,88 +19,97 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The operations of one connection that are not answered yet, and the sending of their replies. Machine stage only,
- * unless stated otherwise.
+ * Holds the unanswered operations of one connection, and sends their replies. State machine thread only, unless stated
+ * otherwise.
  */
 public final class ReplyQueue {
     private static final Logger LOG = LoggerFactory.getLogger(ReplyQueue.class);
     /**
-     * Replies are flushed before the end of the batch or turn after this many bytes: no other limit counts them until
-     * then.
+     * Replies are flushed before the end of a batch once they exceed this many bytes, because no other limit counts
+     * unflushed replies.
      */
     static final int FLUSHED_AT = 64 << 10;
 
     private final ClientConnection connection;
     final Flow flow;
-    /** Unique among the connections of this run of the node. Thread-safe. */
+    /** The connection's number, which is unique until the node restarts. Thread-safe. */
     final long number;
-    /** The only term in which its commands may be executed here; 0 for any. Thread-safe. */
+    /**
+     * The only term in which a forwarded client's commands may be executed on this node; 0 for any term. Thread-safe.
+     */
     final long term;
 
-    /** Used by the thread that may write replies. */
+    /** Used by whichever thread currently may write replies. */
     private final ReplyGuard guard;
-    /** Thread-safe; set by the connection's thread. */
+    /** Whether the client has disconnected. Thread-safe; set by the connection's thread. */
     private volatile boolean closed;
-    /** Thread-safe; set by the connection's thread: whether the client sends no more, and so may be gone. */
+    /**
+     * Whether the client has closed its sending side, and so may be gone. Thread-safe; set by the connection's thread.
+     */
     private volatile boolean inputEnded;
-    /** Thread-safe: the highest index that replies have reflected. */
+    /** The highest log index that a flushed reply has reflected. Thread-safe. */
     private volatile long publishedIndex;
-    /** Thread-safe: the number of operations that this stage still has to send on. */
+    /** The number of operations that the state machine thread still has to dispatch. Thread-safe. */
     private final AtomicInteger departs = new AtomicInteger();
-    /** Thread-safe: how many operations the loop has given back. */
+    /** The number of operations that the replicator has returned. Thread-safe. */
     private final AtomicInteger returned = new AtomicInteger();
-    /** Thread-safe. */
+    /** Whether commands wait for a leader instead of failing at once. Thread-safe. */
     private volatile boolean waitsForLeaders;
-    /** Thread-safe. */
+    /** Whether commands are forwarded to the leader even if other clients are redirected. Thread-safe. */
     private volatile boolean alwaysForwards;
-    /** Thread-safe; set by the machine stage. */
+    /** Whether the connection has a pub/sub subscription. Thread-safe; set by the state machine thread. */
     private volatile boolean subscribes;
-    /** Thread-safe; set by the machine stage: its command that waits for others. */
+    /** The connection's blocked command, if this node proposed it. Thread-safe; set by the state machine thread. */
     volatile @Nullable CommandId waiting;
-    /** Thread-safe; set by the machine stage: its command that waits for others at the leader, which is another node. */
+    /**
+     * The connection's forwarded command that is blocked at the leader. Thread-safe; set by the state machine thread.
+     */
     volatile @Nullable Operation waitingAtLeader;
-    /** Thread-safe; set by the connection's thread: the command that was waiting when the client left. */
+    /** The command that was blocked when the client left. Thread-safe; set by the connection's thread. */
     volatile @Nullable CommandId left;
 
     final OperationQueue queue = new OperationQueue();
-    /** How many of {@link #returned} have arrived at this stage. */
+    /** The number of {@link #returned} operations that the state machine thread has requeued. */
     int takenBack;
-    /** Writes in the queue that were answered with {@code UNKNOWN} and are not removed yet. */
+    /** The number of writes in the queue that have failed with {@code UNKNOWN}. */
     int unknownWrites;
-    /** Bytes of replies that wait for their turn; included in {@link Flow#held}. */
+    /** The bytes of buffered replies that wait for earlier replies; included in {@link Flow#held}. */
     long recordedBytes;
-    /** Bytes of replies written in this turn and not flushed, as last seen by {@link Answers}. */
+    /** The bytes of unflushed replies, as last counted by the reply scheduler. */
     long unflushed;
-    /** Operations for the loop or the leader that wait for earlier ones. */
+    /** The operations that need the replicator but wait behind earlier operations. */
     final ArrayDeque<Operation> departing = new ArrayDeque<>();
-    /** How many times its commands wait until it is known what became of those that the last leader had. */
+    /**
+     * The number of groups of forwarded commands whose outcome is open after a leader change. No command is dispatched
+     * until this number is 0.
+     */
     int undecided;
-    /** A command that was sent on and holds back those after it; null for none. */
+    /** The dispatched command that holds back all later commands; null if no command does. */
     private @Nullable Operation holder;
-    /** Reads that can't see later commands any more: they are answered or forwarded. */
+    /** The number of reads that can't see later commands, because they are answered or forwarded. */
     long readsSettled;
-    /** How many preparations in a row led to this connection's command. Set before the first one. */
+    /** The number of nested preparations that led to this connection's command. Set before the command is submitted. */
     int preparations;
-    /** Replies are never based on an older state than this. */
+    /** The highest log index that a reply has reflected. Later replies never use an older state. */
     long highestIndexShown;
-    /** Whether the last read was given up; reads that have waited as long are then given up with it. */
+    /** Whether the last read timed out. Pipelined reads that have waited as long then time out together with it. */
     boolean gaveUp;
-    /** When that read started to wait. */
+    /** The time at which the last timed-out read started to wait. */
     long gaveUpSince;
-    /** Whether it is processed at the end of the turn. */
+    /** Whether the connection will be processed at the end of the current batch. */
     boolean touched;
-    /** Whether it waits for the machine to apply more. */
+    /** Whether the connection waits for more entries to be applied, or for a leader. */
     boolean blocked;
 
-    /** Whether the connection gets more than replies. */
+    /** Whether the connection receives pushed messages in addition to replies. */
     private boolean listens;
-    /** Whether there are replies since the last flush. */
+    /** Whether replies were written since the last flush. */
     private boolean unsent;
 
-    /** Whether a command got no reply, so that none may follow while the connection closes. */
+    /** Whether a command's reply was omitted, so that no further reply may be sent while the connection closes. */
     private boolean hasHungUp;
 
-    /** What has to know when the replies since the last flush have been sent. */
+    /** The tasks to run when the replies written since the last flush have been sent. */
     private final List<Runnable> afterSending = new ArrayList<>();
 
     private int answered;
@@ -114,9 +123,9 @@ public final class ReplyQueue {
         this.guard = ReplyGuard.ofConnection(this::abort);
     }
 
-    // ---- thread-safe
+    // ---- thread-safe methods
 
-    /** The client is gone. */
+    /** Records that the client has disconnected. */
     void close() {
         closed = true;
     }
@@ -129,7 +138,7 @@ public final class ReplyQueue {
         inputEnded = true;
     }
 
-    /** Whether the client sends no more. */
+    /** Whether the client has disconnected or closed its sending side. */
     boolean isLeaving() {
         return closed || inputEnded;
     }
@@ -138,14 +147,17 @@ public final class ReplyQueue {
         return publishedIndex;
     }
 
-    /** Its command that waits for others, here or at the leader; null if there is none, or the leader has not named it. */
+    /**
+     * Returns the connection's blocked command, whether it was proposed locally or forwarded; null if no command is
+     * blocked or the leader has not sent the command's id.
+     */
     @Nullable
     CommandId waitingAnywhere() {
         Operation atLeader = waitingAtLeader;
         return atLeader == null ? waiting : atLeader.waiting;
     }
 
-    /** From now on, commands wait a while for a leader if there is none, instead of being refused. */
+    /** Makes commands wait for a limited time when no leader is known, instead of failing at once. */
     void waitForLeaders() {
         waitsForLeaders = true;
     }
@@ -154,22 +166,22 @@ public final class ReplyQueue {
         return waitsForLeaders;
     }
 
-    /** From now on, its commands are forwarded to the leader even if those of others are not. */
+    /** Makes this connection's commands be forwarded to the leader even if other clients are redirected. */
     void alwaysForward() {
         alwaysForwards = true;
     }
 
-    /** Whether its commands go to another node at the moment. */
+    /** Whether this connection's commands are currently forwarded to the leader. */
     boolean isForwardedBy(Replicator replicator) {
         return alwaysForwards ? replicator.canForward() : replicator.forwards();
     }
 
-    /** Whether it subscribes to channels, after which RESP2 has no room for most replies. */
+    /** Whether the connection has a pub/sub subscription, which forbids most commands in RESP2. */
     boolean subscribes() {
         return subscribes;
     }
 
-    /** This many operations are handed to this stage to be sent on. */
+    /** Records that this many operations are being handed to the state machine thread for dispatch. */
     void willDepart(int count) {
         departs.addAndGet(count);
     }
@@ -179,31 +191,35 @@ public final class ReplyQueue {
     }
 
     /**
-     * An operation is about to be given back to the machine stage, which will send it on again. The order matters: a thread that
-     * sees the new {@link #returned} also sees that later operations have to go through that stage.
+     * Records that an operation is about to be returned to the state machine thread, which will dispatch it again. The
+     * order of the two increments matters: a thread that sees the new {@link #returned} count also sees that later
+     * operations must go through the state machine thread.
      */
     void willReturn() {
         departs.incrementAndGet();
         returned.incrementAndGet();
     }
 
-    /** How many operations were given back. To be read before {@link #hasDeparting}. */
+    /** Returns the number of returned operations. Call this method before {@link #hasDeparting}. */
     int returned() {
         return returned.get();
     }
 
-    // ---- the thread that may write replies
+    // ---- methods for the thread that currently may write replies
 
     ReplyGuard guard() {
         return guard;
     }
 
-    /** Closes the connection, because its replies are out of step. */
+    /** Closes the connection at once, for example because its replies would not match its commands. */
     void abort() {
         connection.close();
     }
 
-    /** Writes a reply by a function that has direct access to the sink. An exception becomes an error reply. */
+    /**
+     * Writes a reply with a function that has direct access to the sink. An exception from the function becomes an
+     * error reply.
+     */
     void write(ReplySink sink, Consumer<ReplySink> respond) {
         int mark = sink.mark();
         try {
@@ -228,29 +244,32 @@ public final class ReplyQueue {
         }
     }
 
-    // ---- the machine stage
+    // ---- methods for the state machine thread
 
-    /** Closes the connection in place of a reply. */
+    /** Closes the connection instead of sending a reply. */
     void hangUp() {
         hasHungUp = true;
         abort();
     }
 
-    /** Returns the receiver of replies; null once the client is gone. */
+    /** Returns the sink for replies; null once the client has disconnected. */
     @Nullable
     ReplySink sink() {
         return closed || hasHungUp ? null : connection.replies();
     }
 
     /**
-     * Whether nothing can be sent on until an earlier command is answered. Once it is, its reply may still have to wait for that
-     * of a read before it, which was given back and has to be sent on again.
+     * Whether no operation may be dispatched until an earlier command has its result. Having the result is enough,
+     * because the reply may still wait for an earlier read that was returned and must be dispatched again.
      */
     boolean isHeldBack() {
         return undecided > 0 || (holder != null && !holder.isDecided());
     }
 
-    /** An operation has been sent on. If it holds back later ones, those go through this stage until it is answered. */
+    /**
+     * Records a dispatched operation. If the operation holds back later operations, they go through the state machine
+     * thread until it is answered.
+     */
     void holdBack(Operation sent) {
         if (sent.holdsBack && sent.state != Operation.State.GONE) {
             if (holder == null) {
@@ -260,7 +279,9 @@ public final class ReplyQueue {
         }
     }
 
-    /** Returns what holds back later operations, and lets it do so no longer. It still counts as departing. */
+    /**
+     * Removes and returns the operation that holds back later operations. That operation still counts as undispatched.
+     */
     @Nullable
     Operation takeHolder() {
         Operation taken = holder;
@@ -268,7 +289,7 @@ public final class ReplyQueue {
         return taken;
     }
 
-    /** An operation that was sent on is back. */
+    /** Stops an operation from holding back later operations, because it was answered or returned. */
     void release(Operation sent) {
         if (sent == holder) {
             holder = null;
@@ -276,22 +297,22 @@ public final class ReplyQueue {
         }
     }
 
-    /** This many operations have been sent on or answered. */
+    /** Records that this many operations have been dispatched or answered. */
     void departed(int count) {
         departs.addAndGet(-count);
     }
 
-    /** Writes something that is no reply, after the last one. */
+    /** Writes a message that is not a reply, after the last reply. */
     void push(ReplySink sink, Consumer<ReplySink> message) {
         unsent = true;
         write(sink, message);
     }
 
     /**
-     * Sets whether the connection gets more than replies; then its own thread never writes.
+     * Sets whether the connection receives pushed messages. While it does, the connection's thread never writes to it.
      *
-     * @param now whether it does
-     * @param subscribes whether it subscribes to anything
+     * @param now whether the connection has a subscription or is a {@code MONITOR} client
+     * @param subscribes whether the connection has a pub/sub subscription
      */
     void listens(boolean now, boolean subscribes) {
         this.subscribes = subscribes;
@@ -305,7 +326,7 @@ public final class ReplyQueue {
         }
     }
 
-    /** Runs a task, on any thread, once the reply that was written last has left the process. */
+    /** Runs a task, on any thread, once the last written reply has left the process. */
     void whenSent(Runnable task) {
         afterSending.add(task);
     }
@@ -315,7 +336,7 @@ public final class ReplyQueue {
         return !afterSending.isEmpty();
     }
 
-    /** Removes the answered head of the queue. */
+    /** Removes the answered operation at the head of the queue. */
     void pop() {
         Operation head = queue.head();
         if (head != null) {
@@ -337,15 +358,15 @@ public final class ReplyQueue {
         }
     }
 
-    /** The maximum length of a reply that has to wait for its turn. */
+    /** Returns the maximum length of a reply that has to be buffered behind earlier replies. */
     long roomForReply() {
         return flow.roomForReply(recordedBytes);
     }
 
     /**
-     * Keeps a reply until its turn.
+     * Charges a buffered reply to the memory budget.
      *
-     * @return false if there is no longer enough memory
+     * @return false if the budget has too little memory for the reply
      */
     boolean recorded(RecordedReply reply) {
         long cost = reply.cost();
@@ -357,19 +378,19 @@ public final class ReplyQueue {
     }
 
     /**
-     * Whether the next command may be answered. Those of a client that doesn't read its replies wait, as long as all that waits
-     * leaves half of the memory to others.
+     * Whether the next command may be answered. The commands of a client that does not read its replies wait, unless
+     * pending commands take more than half of the memory budget.
      */
     boolean mayGoOn() {
         return closed || connection.isWritable() || flow.isTight();
     }
 
-    /** Bytes of replies written but not flushed. */
+    /** Returns the bytes of replies that are written but not flushed. */
     long unflushedBytes() {
         return closed ? 0 : connection.replies().mark();
     }
 
-    /** Sends what was written since the last flush. */
+    /** Flushes the replies that were written since the last flush. */
     void flushReplies() {
         unflushed = 0;
         if (unsent && !closed) {
@@ -379,8 +400,9 @@ public final class ReplyQueue {
     }
 
     /**
-     * The head of the queue waits for others. If its client is another node's, that one is told. What it waits for would be
-     * lost if it went to a client that is gone.
+     * Handles a blocked command at the head of the queue. If a follower forwarded the command, the follower is
+     * notified. Otherwise a half-closed connection is closed, because an element popped for a departed client would be
+     * lost.
      */
     void headWaits() {
         Operation head = queue.head();
@@ -391,7 +413,10 @@ public final class ReplyQueue {
         }
     }
 
-    /** Ends a turn in which something was answered. Sends the replies; then the connection's thread may write again. */
+    /**
+     * Flushes the replies and releases the memory of the answered operations. After that, the connection's thread may
+     * write again.
+     */
     void finishTurn() {
         flushReplies();
         if (answered == 0) {
@@ -405,7 +430,8 @@ public final class ReplyQueue {
     }
 
     /**
-     * This queue's part of {@link Flow#held}, recalculated from what waits. For tests that run the node in one thread.
+     * Recomputes this queue's share of {@link Flow#held} from the pending operations. For tests that run the node on
+     * one thread.
      */
     long heldBytesAnew() {
         return answeredBytes + bytesFrom(queue.head());

@@ -25,11 +25,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the machine what a connection's command needs, and adds that to the connection's {@link Pipeline}: a write, a read at
- * some level, a reply, a preparation, or another protocol. Connection's thread only.
+ * Runs the routing pass: asks the state machine whether a command is a write, a read, an immediate reply, a preparation
+ * or a switch to another protocol, and adds the matching operation to the connection's {@link Pipeline}. Connection's
+ * thread only.
  */
 final class Router {
-    /** Longer limits on staleness are treated like this one. */
+    /** A longer staleness bound is reduced to this value. */
     private static final Duration LONGEST = Duration.ofDays(3650);
 
     private final ClientConnection connection;
@@ -39,7 +40,7 @@ final class Router {
     private final Pipeline pipeline;
     private final ConnectionCaller caller;
     private final RecordingApplier routing;
-    /** Set by any thread. */
+    /** The connection's default read options, which any thread may set. */
     private volatile ReadOptions reading = ReadOptions.DEFAULT;
 
     Router(
@@ -58,28 +59,28 @@ final class Router {
         this.routing = new RecordingApplier(replies.term == 0 ? caller : Caller.NONE);
     }
 
-    /** Sets the options of reads that have none of their own. */
+    /** Sets the default options for reads that specify no options. */
     void setReading(ReadOptions options) {
         reading = options;
     }
 
-    /** Takes a command of the machine. Unset options are taken from the connection. */
+    /** Routes a state machine command. Unset read options are taken from the connection's defaults. */
     void route(Command command, ReadOptions wanted) {
         route(command, command, wanted);
     }
 
-    /** Takes a command of the machine that another one carries in a client session. */
+    /** Routes a state machine command that is wrapped in a session command. */
     void routeInSession(Command carried, Command whole) {
         route(carried, whole, ReadOptions.DEFAULT);
     }
 
-    /** Takes a command of the engine, about which the machine is not asked. */
+    /** Queues an internal command as a write, without asking the state machine. */
     void write(Command command) {
         routing.reset();
         pipeline.forReplicator(Operation.write(replies, command, routing), command);
     }
 
-    /** Takes a command that another node has found to be a write. */
+    /** Queues a command that a follower has already routed as a write. */
     void writeRouted(Command command, @Nullable Origin origin, long rank) {
         routing.reset();
         Operation write = Operation.write(replies, command, routing);
@@ -89,7 +90,7 @@ final class Router {
         pipeline.forReplicator(write, command);
     }
 
-    /** Whether the machine would take a command. */
+    /** Whether the state machine recognizes a command. */
     boolean isTaken(Command command) {
         routing.reset();
         try {
@@ -97,15 +98,18 @@ final class Router {
         } catch (CommandException e) {
             return !Faults.message(e).startsWith("ERR unknown command");
         } catch (Throwable e) {
-            return true; // submitting it reports what is wrong
+            return true; // Submitting the command will report the failure.
         }
         return routing.call() != RecordingApplier.Call.NONE;
     }
 
-    /** Asks the machine what a command needs; {@code whole} is written to the log if it is a write. */
+    /**
+     * Asks the state machine how to handle a command, and queues the operation. For a write, {@code whole} is the
+     * command that goes into the log.
+     */
     private void route(Command command, Command whole, ReadOptions wanted) {
         routing.reset();
-        // Read before the instance, so that a replacement in between is noticed.
+        // Read the epoch before the instance, so that a replacement in between is noticed.
         int epoch = context.current().epoch();
         caller.begin();
         try {
@@ -135,7 +139,7 @@ final class Router {
         }
     }
 
-    /** Handles the command that the machine has given in place of one. */
+    /** Handles a command that the state machine replaces with another command, directly or through a preparation. */
     private void handleAnother(Command command, Command whole, ReadOptions wanted) {
         if (whole != command) {
             pipeline.error("ERR '" + command.name() + "' can't be used in a client session");
@@ -154,7 +158,7 @@ final class Router {
         }
     }
 
-    /** Once everything before it is answered. */
+    /** Hands the connection over to another protocol, once all earlier commands are answered. */
     private void takeOver(Command command) {
         Function<ByteConnection, ByteHandler> opener = Objects.requireNonNull(routing.opener());
         Visitor visitor = caller.visitorCopy();
@@ -175,7 +179,7 @@ final class Router {
         }
     }
 
-    /** Takes the options that are unset from the connection. */
+    /** Fills the unset read options with the connection's defaults. */
     private ReadOptions orOwn(ReadOptions wanted) {
         ReadOptions own = reading;
         if (wanted.equals(ReadOptions.DEFAULT)) {

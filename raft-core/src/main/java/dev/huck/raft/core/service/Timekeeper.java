@@ -17,13 +17,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets replicated time go on where nobody writes: when the machine has something to do, when the patience of a command that
- * waits ends, or when a read depends on it. That takes a command in the log. The node that leads writes it; another
- * node only for a read of its own. Machine stage only, unless stated otherwise.
+ * Advances replicated time while there are no writes, by writing a tick command to the log. The leader writes a tick
+ * when a state machine timer is due or a blocked command times out. Any node writes a tick when one of its reads
+ * depends on the current time. State machine thread only, unless stated otherwise.
  */
 final class Timekeeper {
     private static final Logger LOG = LoggerFactory.getLogger(Timekeeper.class);
-    /** The wall clock may be set forward, so it is looked at from time to time. */
+    /** The wall clock may jump forward, so the next deadline is checked at least this often. */
     private static final long LONGEST_NANOS = 1_000_000_000L;
 
     private static final long RETRY_NANOS = 100_000_000L;
@@ -36,12 +36,12 @@ final class Timekeeper {
     private final boolean isForwarding;
     private final Supplier<InternalClient> clients;
     private @Nullable InternalClient client;
-    /** What waits for the tick that is under way, and what came after it was sent. */
+    /** The reads that wait for the tick in flight, and the reads that arrived after that tick was sent. */
     private List<Runnable> readers = new ArrayList<>();
 
     private List<Runnable> nextReaders = new ArrayList<>();
     private boolean ticking;
-    /** The replicated time of the last change of the state, and when that was. */
+    /** The replicated time of the last state change, and the monotonic time at which this node noticed it. */
     private long seen;
 
     private long seenAt;
@@ -49,12 +49,12 @@ final class Timekeeper {
     private long timerAt;
 
     /**
-     * Creates the object.
+     * Creates a scheduler with no tick scheduled.
      *
-     * @param stage the machine stage
-     * @param inbox runs a task in a turn of that stage
-     * @param isForwarding whether this node takes writes while another one leads
-     * @param clients opens a client for the engine's own commands
+     * @param stage the state machine thread
+     * @param inbox runs a task in a batch of the state machine thread
+     * @param isForwarding whether this node accepts writes while it is a follower
+     * @param clients opens a client for internal commands
      */
     Timekeeper(
             Environment environment,
@@ -74,11 +74,11 @@ final class Timekeeper {
     }
 
     /**
-     * The time that a command would get if this node wrote one now. That is its wall clock, or, where earlier leaders' clocks
-     * were ahead, their time and what has passed since. Where another node leads, it is an estimate: good enough to tell
-     * when a read should have the leader's time written first.
+     * Returns the time that a command would get if this node wrote it to the log now. That is this node's wall clock
+     * or, if an earlier leader's clock was ahead, the last replicated time plus the time elapsed since. On a follower
+     * the value is an estimate, which is good enough to decide whether a read needs a tick first.
      *
-     * @return nanoseconds since the epoch; 0 while this node can write nothing
+     * @return nanoseconds since the epoch; 0 while this node can't submit a tick
      */
     long now() {
         return (replicator.leads() || isForwarding) && state.allWait()
@@ -86,7 +86,7 @@ final class Timekeeper {
                 : 0;
     }
 
-    /** Sets the next tick, after the state has changed. */
+    /** Writes or schedules the next tick, after the state has changed. */
     void look() {
         if (state.readContext().nanos() != seen) {
             seen = state.readContext().nanos();
@@ -121,7 +121,7 @@ final class Timekeeper {
     private void lookIn(long nanos) {
         long at = environment.nanoTime() + nanos;
         if (timer != null && timerAt - at <= 0) {
-            return; // When it fires, it finds the later time.
+            return; // The earlier timer will schedule the later deadline when it fires.
         }
         if (timer != null) {
             timer.cancel();
@@ -135,7 +135,7 @@ final class Timekeeper {
                 }));
     }
 
-    /** Runs a task once the log has reached the leader's present time, or if that fails. */
+    /** Writes a tick, and runs a task once the tick is applied or has failed. */
     void settle(Runnable task) {
         nextReaders.add(task);
         if (!ticking) {
@@ -165,7 +165,7 @@ final class Timekeeper {
         }
     }
 
-    /** Writes a command of the engine to the log, again and again while this node leads. */
+    /** Writes an internal command to the log, and retries after a failure as long as this node is the leader. */
     void propose(Command command) {
         client().write(command).whenComplete((answer, none) -> {
             if (answer.result().isError() && replicator.leads()) {

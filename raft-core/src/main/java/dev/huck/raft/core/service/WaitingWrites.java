@@ -23,19 +23,22 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of this node's clients that wait for others, here or at the leader, and what ends them without an answer of the
- * machine. Machine stage only.
+ * Tracks the blocked commands of this node's clients, whether proposed locally or forwarded. Ends these commands when
+ * the state machine will not answer them, for example after a leader change. State machine thread only.
  */
 final class WaitingWrites {
     private static final String ANSWERED_ELSEWHERE =
             "UNKNOWN this node has missed how the command ended: check its effect before retrying";
 
-    /** By this a follower recognizes {@link #RELEASED} in the reply of a former leader. */
+    /** The prefix by which a follower recognizes {@link #RELEASED} in a former leader's reply. */
     static final String RELEASED_BEGINS = "CLUSTERDOWN leadership has changed while the command waited;";
 
     static final String RELEASED = RELEASED_BEGINS + " nothing was done, try again";
 
-    /** What it has kept would be made anew from later data, so it is not sent again without its client's knowledge. */
+    /**
+     * The error for a command that kept data between its attempts. That data would be recomputed from a later state, so
+     * the command is not resent without the client's knowledge.
+     */
     private static final String NOTE_IS_LOST =
             "CLUSTERDOWN the command has lost its place, as leadership changed while it waited; nothing was done, try again";
 
@@ -45,11 +48,14 @@ final class WaitingWrites {
 
     private static final String UNBLOCKED = "UNBLOCKED client unblocked via CLIENT UNBLOCK";
 
-    /** Longer than it takes to elect another leader, whose first entry ends commands that wait. */
+    /**
+     * How long a command stays blocked on a node that receives no entries. It is longer than the election of a new
+     * leader, whose first entry cancels all blocked commands.
+     */
     private static final long UNSERVED_NANOS = 5_000_000_000L;
 
     private static final long LOOK_NANOS = 1_000_000_000L;
-    /** By then, most commands whose clients have just left are cancelled. */
+    /** The delay before a sweep, by which most commands of just-disconnected clients are already cancelled. */
     private static final long SWEEP_NANOS = 100_000_000L;
 
     private final MachineState state;
@@ -62,27 +68,26 @@ final class WaitingWrites {
     private final Consumer<Operation> released;
     private final Map<CommandId, Operation> here = new HashMap<>();
     private final Map<CommandId, Operation> atLeader = new HashMap<>();
-    /** Those that a sweep has found. */
+    /** The blocked commands without a client that a sweep has found and is cancelling. */
     private final Set<CommandId> cancelling = new HashSet<>();
 
     private final Orphans orphans = new Orphans();
 
     private boolean isLooking;
     private boolean isSweeping;
-    /** When this node was last served, as far as that was looked at. */
+    /** The time of the last check at which this node was receiving entries. */
     private long servedAt;
 
     /**
-     * Creates the object.
+     * Creates a tracker with no blocked clients.
      *
-     * @param state the machine, with the commands of all clients that wait
-     * @param replicator knows which node leads
-     * @param stage runs tasks of other threads
-     * @param environment for the clock
-     * @param timers the machine stage
-     * @param timekeeper writes to the log
+     * @param state the replicated state, which holds the blocked commands of all nodes' clients
+     * @param replicator knows which node is the leader
+     * @param stage runs a task in a batch of the state machine thread
+     * @param timers the state machine thread, for scheduling checks
+     * @param timekeeper writes cancellations to the log
      * @param fail answers a write with an error
-     * @param released takes a write that has waited in vain under an earlier leader
+     * @param released receives a blocked write that a leader change has cancelled without effect
      */
     WaitingWrites(
             MachineState state,
@@ -103,7 +108,7 @@ final class WaitingWrites {
         this.released = released;
     }
 
-    /** A write has run, and waits. */
+    /** Records that a write has run and blocked. */
     void begins(Operation write, CommandId id) {
         if (write.forward) {
             beginsAtLeader(write, id);
@@ -120,21 +125,24 @@ final class WaitingWrites {
         }
     }
 
-    /** Returns the write that a command is; null if none of this node's clients has sent it. */
+    /** Returns the operation of a blocked command; null if the command's client is not connected to this node. */
     @Nullable
     Operation get(CommandId id) {
         Operation write = here.get(id);
         return write == null ? atLeader.get(id) : write;
     }
 
-    /** A write has run again, and is answered. */
+    /** Records that a blocked write was retried and has completed. */
     void ends(CommandId id, Operation write) {
         here.remove(id);
         write.replies.waiting = null;
         endsAtLeader(write);
     }
 
-    /** A forwarded write waits, as the log shows or the leader says; the id is null if the leader does not name it. */
+    /**
+     * Records that a forwarded write has blocked, according to the log or the leader. The id is null if the leader did
+     * not send it.
+     */
     void beginsAtLeader(Operation write, @Nullable CommandId id) {
         write.hasWaited = true;
         write.waitsAtLeader = true;
@@ -145,7 +153,7 @@ final class WaitingWrites {
         }
     }
 
-    /** An operation is answered, which may have waited at the leader. */
+    /** Stops tracking an answered operation if it was blocked at the leader. */
     void endsAtLeader(Operation operation) {
         if (operation.waitsAtLeader) {
             operation.replies.waitingAtLeader = null;
@@ -153,7 +161,7 @@ final class WaitingWrites {
         }
     }
 
-    /** An operation is answered with an error, although its command may go on waiting. */
+    /** Stops tracking an operation that has failed, although its command may stay blocked in the replicated state. */
     void fails(Operation operation) {
         endsAtLeader(operation);
         if (operation.waiting != null && here.remove(operation.waiting, operation)) {
@@ -162,7 +170,10 @@ final class WaitingWrites {
         }
     }
 
-    /** The machine's reply to an operation will not reach its client. This node may still have to run the command. */
+    /**
+     * Records that the reply of a blocking command will not reach its client. This node may still have to apply the
+     * command.
+     */
     void orphan(Operation operation) {
         if (!operation.holdsBack || operation.isOrphan) {
             return;
@@ -180,7 +191,10 @@ final class WaitingWrites {
         return orphans;
     }
 
-    /** An orphan has to wait. If it was forwarded, the leader hears over the link that its client has left. */
+    /**
+     * Handles an orphaned command that has blocked, by cancelling it. If the command was forwarded, the leader learns
+     * of the disconnect over the forwarding link instead.
+     */
     void orphanWaits(CommandId id) {
         orphans.add(id);
         if (!replicator.forwards()) {
@@ -188,7 +202,7 @@ final class WaitingWrites {
         }
     }
 
-    /** A write that was released is about to be sent again. */
+    /** Resets a write that a leader change has cancelled, before the write is dispatched again. */
     void startsAgain(Operation write) {
         endsAtLeader(write);
         write.rank = write.waiting == null ? write.rank : rank(write.waiting);
@@ -197,31 +211,35 @@ final class WaitingWrites {
         write.waiting = null;
     }
 
-    /** The client of an operation has left. Returns whether that was waiting here; then it ends everywhere. */
+    /**
+     * Handles the disconnect of an operation's client. Returns whether the operation was a locally proposed blocked
+     * command, which is then cancelled on all nodes.
+     */
     boolean leaves(Operation operation) {
         CommandId id = operation.waiting;
         if (id == null || here.remove(id) == null) {
             return false;
         }
         orphan(operation);
-        if (!id.equals(operation.replies.left)) { // It began to wait only after its client had left.
+        if (!id.equals(operation.replies.left)) { // The command blocked only after its client had left, so the connection's thread has not cancelled it.
             timekeeper.propose(EngineCommands.cancel(id));
         }
-        // If its command was cancelled already, equal sizes may have hidden one that has no client.
+        // If the command was already cancelled, equal table sizes may have hidden another blocked command without a
+        // client.
         sweepLater();
         return true;
     }
 
-    /** The machine instance was replaced. Commands that waited may have been answered in what it was restored from. */
+    /** Fails the blocked commands that may have completed in the entries that a restored snapshot skips. */
     void restarted() {
         end(id -> id.index() <= state.index() && !state.waiting().contains(id), failing(ANSWERED_ELSEWHERE));
         sweepLater();
     }
 
     /**
-     * At the leader, each command that waits belongs to a connection, of a client or of a follower. One that does
-     * not would take an element for nobody, and is cancelled. That happens if it is committed after its client was told
-     * {@code UNKNOWN}.
+     * Schedules a sweep that cancels blocked commands without a client. On the leader, each blocked command belongs to
+     * a connection from a client or a follower; any other blocked command would pop an element that nobody receives.
+     * Such a command arises if it is committed after its client got {@code UNKNOWN}.
      */
     void sweepLater() {
         if (!isSweeping && state.waiting().size() > here.size() && replicator.answersAllWaiting(state.term())) {
@@ -243,8 +261,8 @@ final class WaitingWrites {
     }
 
     /**
-     * Another node leads from an entry on: commands that wait have done nothing, and end. This is seen again when the machine is
-     * rebuilt, which must not end later ones.
+     * Cancels all blocked commands, without effect, at the first entry of a new term. A rebuild applies this entry
+     * again, which must not cancel commands that blocked later.
      */
     void releaseAll(long index, long term) {
         replicator.released(
@@ -271,12 +289,15 @@ final class WaitingWrites {
         return command != null && command.note().hasRemaining();
     }
 
-    /** A member has come that does not know of commands that wait. */
+    /** Cancels all blocked commands, because a member that does not support blocking commands has joined. */
     void releaseAsOneIsOlder(long index) {
         release(index, failing(ONE_IS_OLDER));
     }
 
-    /** Those that wait at a leader which may be gone have done nothing either if they still wait at this place in the log. */
+    /**
+     * Clears the table of blocked commands. A command forwarded to a possibly lost leader has had no effect either, if
+     * it is still blocked at this log index.
+     */
     private void release(long index, Consumer<Operation> action) {
         List<Operation> elsewhere = atLeader.entrySet().stream()
                 .filter(each -> state.waiting().contains(each.getKey()))
@@ -287,7 +308,7 @@ final class WaitingWrites {
         end(id -> id.index() < index, action);
     }
 
-    /** Another client has asked that a command waits no longer, which has done nothing. */
+    /** Fails a blocked command, which has had no effect, because another client has sent {@code CLIENT UNBLOCK}. */
     void unblock(CommandId waits) {
         end(waits::equals, failing(UNBLOCKED));
     }
@@ -296,7 +317,10 @@ final class WaitingWrites {
         return write -> fail.accept(write, error);
     }
 
-    /** In the order in which they began to wait, which they keep if they are sent again. */
+    /**
+     * Ends the selected commands in the order in which they blocked, so that they keep this order if they are sent
+     * again.
+     */
     private void end(Predicate<CommandId> which, Consumer<Operation> action) {
         for (CommandId id : here.keySet().stream().filter(which).sorted().toList()) {
             Operation write = here.remove(id);
@@ -308,8 +332,8 @@ final class WaitingWrites {
     }
 
     /**
-     * Looks after commands that wait while this node hears of no entry that could end them: it may have been removed from the
-     * cluster, or have lost its lead without knowing the next leader.
+     * Periodically fails the blocked commands if this node has stopped receiving the entries that could complete them.
+     * The node may have been removed from the cluster, or have lost leadership without learning the next leader.
      */
     private void look() {
         boolean serves = replicator.isServed() && state.suspect() == null;

@@ -12,8 +12,8 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does what a committed command leads to, before the next one runs: lets commands that wait for it run again, and passes its
- * messages on. Machine stage only.
+ * Processes the effects of a committed command before the next command runs: retries the blocked commands that it has
+ * signalled, and delivers the messages that it has published. State machine thread only.
  */
 final class Wakeups {
     private final MachineState state;
@@ -40,7 +40,7 @@ final class Wakeups {
         this.subscriptions = subscriptions;
     }
 
-    /** A command has run, and has signalled something or published messages. */
+    /** Processes the pending signals and messages of the last command, and those of the commands that it wakes. */
     void follow(CommandContext context) throws MachineFault {
         while (context.hasConsequences()) {
             for (Message message = context.nextMessage(); message != null; message = context.nextMessage()) {
@@ -65,9 +65,9 @@ final class Wakeups {
     }
 
     /**
-     * Lets a command wait no longer, as another client has asked.
+     * Ends a blocked command for {@code CLIENT UNBLOCK}.
      *
-     * @param withError whether it is answered with an error, not as if its patience had ended
+     * @param withError true to answer with an error; false to answer as if the command had timed out
      */
     void unblock(CommandId id, boolean withError, CommandContext context) throws MachineFault {
         WaitingCommand command = state.waiting().get(id);
@@ -80,12 +80,12 @@ final class Wakeups {
         }
     }
 
-    /** All commands of an entry have run. */
+    /** Records that all commands of an entry have run. */
     void applied(long index) {
         subscriptions.applied(index);
     }
 
-    /** Time has gone on: answers commands whose patience has ended. */
+    /** Answers the blocked commands that have timed out, after replicated time has advanced. */
     void expire(CommandContext context) throws MachineFault {
         @Nullable WaitingCommand next = state.waiting().first();
         while (next != null && next.until() <= context.nanos()) {

@@ -15,8 +15,8 @@ import dev.huck.raft.core.session.WaitingCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the committed writes for which this node's clients wait, and decides where their replies go. Earlier reads of a
- * connection run first, so that they never see a later write. Machine stage only.
+ * Runs committed writes and directs their replies to this node's clients. The earlier reads of a write's connection run
+ * first, so that they never see the later write. State machine thread only.
  */
 final class Writes implements Wakeups.Retrier {
     private final CommandRunner commands;
@@ -48,12 +48,12 @@ final class Writes implements Wakeups.Retrier {
     }
 
     /**
-     * Answers a committed write: after the reads before it on its connection, either to the client or, if it is not its
-     * turn yet, to memory.
+     * Runs and answers a committed write, after the earlier reads of its connection. The reply goes to the client, or
+     * into a buffer if earlier replies are still outstanding.
      *
-     * @param call stands at the write
-     * @param context of the write
-     * @return false if nobody waits for the answer any more; then the write was not run
+     * @param call the reader, positioned at the write
+     * @param context the context, positioned at the write
+     * @return false if the operation has already failed or been answered; the write was then not run
      */
     boolean answer(Operation write, CommandReader call, CommandContext context) throws MachineFault {
         if (write.state == State.GONE) {
@@ -65,7 +65,7 @@ final class Writes implements Wakeups.Retrier {
             answers.desert(write);
         }
         if (write.state != State.WAITING) {
-            return false; // It was answered with UNKNOWN in its turn, and takes effect now.
+            return false; // The client has already got UNKNOWN, and the write takes effect now.
         }
         ReplyQueue replies = write.replies;
         boolean atHead = replies.queue.head() == write;
@@ -78,12 +78,12 @@ final class Writes implements Wakeups.Retrier {
         } else {
             write.recorded = null;
             waiting.begins(write, new CommandId(context.index(), context.ordinal()));
-            answers.touch(replies); // Its client may be gone already.
+            answers.touch(replies); // The client may have disconnected already.
         }
         return true;
     }
 
-    /** Runs a committed command that is not answered here. */
+    /** Runs a committed command for which no client on this node awaits a reply. */
     void run(CommandReader call, CommandContext context) throws MachineFault {
         boolean ended = commands.run(call, context, null, commands.nowhere(), null);
         receipts.ran(call.origin(), ended, context);
@@ -148,7 +148,10 @@ final class Writes implements Wakeups.Retrier {
         return true;
     }
 
-    /** Runs the reads before a write that is about to be applied, and sends the replies that can be sent. */
+    /**
+     * Runs the reads that precede a write on its connection, just before the write is applied, and writes all replies
+     * that are due.
+     */
     private void releaseBefore(Operation write) {
         ReplyQueue replies = write.replies;
         Operation next;
@@ -171,8 +174,8 @@ final class Writes implements Wakeups.Retrier {
     }
 
     /**
-     * Whether only the leader can still answer a read: it was to execute another command between this one and a write, and this
-     * node has not seen that at its place in the log.
+     * Whether only the leader can still answer a forwarded read. That is the case if another forwarded command lies
+     * between the read and the write, and this node has not seen that command at its position in the log.
      */
     private static boolean isLeftToTheLeader(Operation read, Operation write) {
         for (Operation later = read.next; read.forward && later != null && later != write; later = later.next) {
@@ -184,10 +187,10 @@ final class Writes implements Wakeups.Retrier {
     }
 
     /**
-     * Returns where an operation that is answered now writes its reply: to the client if it is its turn, else to
-     * memory.
+     * Returns the sink for an operation's reply: the client's connection if the operation is at the head of the queue,
+     * and otherwise a buffer.
      *
-     * @return null if the client is gone
+     * @return the sink; null if the client has disconnected
      */
     private static @Nullable ReplySink sinkFor(Operation operation, boolean atHead) {
         ReplySink sink = operation.replies.sink();

@@ -1,2 +1,2 @@
-/** Serves clients: order on a connection, read consistency, waiting, and memory limits. */
+/** The code that runs on a connection's thread: it authorizes, routes and queues the commands of a client. */
 package dev.huck.raft.core.service;

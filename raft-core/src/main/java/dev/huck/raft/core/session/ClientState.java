@@ -4,12 +4,15 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
 
-/** One session: the last sequence number that ran, and the replies that its client has not acknowledged. */
+/** One client session: the last sequence number that has run, and the replies that the client has not acknowledged. */
 final class ClientState {
-    /** Stands for a reply that was too long to keep. */
+    /** The placeholder for a reply that was too long to store. */
     static final byte[] NOT_KEPT = {};
 
-    /** Approximate memory of a session and of a reply beside its bytes, so that empty ones are not free. */
+    /**
+     * The approximate memory overhead of a session and of a reply, in bytes, so that empty sessions and replies count
+     * against the limits.
+     */
     private static final int OVERHEAD = 128;
 
     private static final int REPLY_OVERHEAD = 32;
@@ -44,17 +47,17 @@ final class ClientState {
         return usedAt;
     }
 
-    /** The number of the last command that ran, or was skipped for good. */
+    /** Returns the sequence number of the last command that has run or was permanently skipped. */
     long last() {
         return last;
     }
 
-    /** The lowest number whose reply is kept; the next number if there is none. */
+    /** Returns the lowest sequence number whose reply is stored; the next sequence number if no reply is stored. */
     long firstKept() {
         return last - replies.size() + 1;
     }
 
-    /** The approximate memory that the replies use. */
+    /** Returns the approximate memory of the stored replies, in bytes. */
     long replyBytes() {
         return replyBytes;
     }
@@ -63,7 +66,7 @@ final class ClientState {
         return OVERHEAD + replyBytes;
     }
 
-    /** The same, recalculated from scratch. */
+    /** Recomputes the session's approximate memory from its stored replies. */
     long costAnew() {
         long bytes = OVERHEAD;
         for (byte[] reply : replies) {
@@ -72,7 +75,7 @@ final class ClientState {
         return bytes;
     }
 
-    /** Drops the replies to lower numbers, and no longer expects commands with such numbers. */
+    /** Drops the replies to all lower sequence numbers, and stops expecting commands with these numbers. */
     void acknowledge(long firstUnanswered) {
         while (!replies.isEmpty() && firstKept() < firstUnanswered) {
             replyBytes -= cost(replies.removeFirst());
@@ -80,14 +83,17 @@ final class ClientState {
         last = Math.max(last, firstUnanswered - 1);
     }
 
-    /** Keeps the reply to the next number. */
+    /** Stores the reply to the next sequence number. */
     void ran(byte[] reply) {
         replies.addLast(reply);
         replyBytes += cost(reply);
         last++;
     }
 
-    /** Returns the reply to a number from {@link #firstKept} to {@link #last}; nearly always the first or the last. */
+    /**
+     * Returns the stored reply to a sequence number from {@link #firstKept} to {@link #last}. The number is nearly
+     * always the first or the last.
+     */
     byte[] reply(long sequence) {
         if (sequence == last) {
             return replies.getLast();

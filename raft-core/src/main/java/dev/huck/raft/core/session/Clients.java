@@ -8,33 +8,28 @@ import java.io.IOException;
 import java.util.List;
 
 /**
- * What is replicated about clients: their users, their sessions and the commands that wait. In a snapshot it comes before the machine's
- * state.
+ * The replicated state about clients: ACL users, sessions and blocked commands. In a snapshot, it precedes the
+ * application's state.
  *
- * @param sessions exactly-once sessions
- * @param waiting commands that wait for others
- * @param users who may come in
+ * @param sessions the sessions for exactly-once execution
+ * @param waiting the blocked commands
+ * @param users the ACL users
  */
 public record Clients(SessionTable sessions, WaitingTable waiting, CurrentUsers users) {
 
-    /** Without any. */
+    /** Creates an empty state. */
     public Clients() {
         this(new SessionTable(), new WaitingTable());
     }
 
-    /** Without users. */
+    /** Creates a state without ACL users. */
     public Clients(SessionTable sessions, WaitingTable waiting) {
         this(sessions, waiting, new CurrentUsers(UserTable.EMPTY));
     }
 
-    /** A copy for a snapshot, which later commands do not change. */
+    /** An immutable copy of the replicated client state, for a snapshot. */
     public record Image(SessionImage sessions, List<WaitingCommand> waiting, UserTable users) {
-        /**
-         * Writes the copy.
-         *
-         * @param out where to
-         * @throws IOException if that fails
-         */
+        /** Writes the users, the blocked commands and the sessions, in this order. */
         public void writeTo(DataOutput out) throws IOException {
             users.writeTo(out);
             WaitingTable.write(waiting, out);
@@ -47,11 +42,10 @@ public record Clients(SessionTable sessions, WaitingTable waiting, CurrentUsers 
     }
 
     /**
-     * Reads what {@link Image#writeTo} wrote.
+     * Reads the state that {@link Image#writeTo} has written.
      *
-     * @param in is positioned after it afterwards
-     * @return the clients
-     * @throws IOException if the data is invalid, or of a newer version
+     * @param in the input, which is left positioned after the client state
+     * @throws IOException if the data is invalid, or was written by a newer version
      */
     public static Clients read(DataInput in) throws IOException {
         byte format = in.readByte();

@@ -4,10 +4,10 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a command stands in the log, which identifies it.
+ * The position of a command in the log, which identifies the command.
  *
- * @param index of its entry
- * @param ordinal within the entry
+ * @param index the index of the command's entry
+ * @param ordinal the command's position within the entry
  */
 public record CommandId(long index, int ordinal) implements Comparable<CommandId> {
     private static final Comparator<CommandId> ORDER =
@@ -15,13 +15,13 @@ public record CommandId(long index, int ordinal) implements Comparable<CommandId
 
     private static final int ORDINAL_BITS = 20;
 
-    /** @return both in one number; 0 if they are too large for that */
+    /** Returns the index and the ordinal packed into one number; 0 if they are too large to fit. */
     public long packed() {
         boolean fits = index < 1L << (Long.SIZE - 1 - ORDINAL_BITS) && ordinal < 1 << ORDINAL_BITS;
         return fits ? index << ORDINAL_BITS | ordinal : 0;
     }
 
-    /** @return what {@link #packed} was called on; null for 0 */
+    /** Returns the position that {@link #packed} has encoded; null for 0. */
     public static @Nullable CommandId unpacked(long packed) {
         return packed == 0 ? null : new CommandId(packed >>> ORDINAL_BITS, (int) (packed & ((1 << ORDINAL_BITS) - 1)));
     }

@@ -7,29 +7,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A copy of the session table, stored in a snapshot before the machine's state: format version (1 byte), number of
- * sessions (4), then each session, the longest idle first: id (8), time of last use (8), number of its last command
- * (8), number of kept replies (4), and each reply's length (4) and bytes. The snapshot's blocks have checksums.
+ * A copy of the session table, which a snapshot stores before the application's state. The format is: format version (1
+ * byte), number of sessions (4), then each session, least recently used first. A session is: id (8), time of last use
+ * (8), last sequence number (8), number of stored replies (4), and each reply's length (4) and bytes. The snapshot's
+ * blocks provide the checksums.
  */
 public record SessionImage(List<Row> rows) {
     private static final byte FORMAT = 1;
 
     /**
-     * One session.
+     * The stored form of one session.
      *
-     * @param id the session
-     * @param usedAt stamp of its last command
-     * @param last number of its last command
-     * @param replies to this command and those before it, in order
+     * @param id the session's id
+     * @param usedAt the replicated time of the session's last command
+     * @param last the sequence number of the session's last command
+     * @param replies the stored replies, in order, ending with the reply to the last command
      */
     public record Row(long id, long usedAt, long last, List<byte[]> replies) {}
 
-    /**
-     * Writes the copy.
-     *
-     * @param out where to
-     * @throws IOException if that fails
-     */
+    /** Writes the sessions in the snapshot format. */
     public void writeTo(DataOutput out) throws IOException {
         out.writeByte(FORMAT);
         out.writeInt(rows.size());

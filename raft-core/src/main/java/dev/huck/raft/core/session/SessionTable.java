@@ -12,52 +12,54 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of all clients, with the replies that clients may still ask for again (Raft §8, dissertation §6.3). Part
- * of the replicated state: it is changed only by entries, in log order, with their stamps and with limits from the
- * configuration. So it is the same on every node, and snapshots include it.
+ * The sessions of all clients, with the replies that clients may still request again (Raft §8,
+ * dissertation §6.3). The table is part of the replicated state: only log entries change it, in
+ * log order, using their timestamps and the limits from the cluster configuration. So the table is the same on every
+ * node, and snapshots include it.
  *
- * <p>A session's commands take effect once each, in the order of their numbers. The next number runs. An earlier one
- * gets its kept reply. A later one is refused until the missing ones have arrived, or the client says that it has the
- * answers to them: reads, and commands refused before they reached the log, have numbers too.
+ * <p>Each command of a session takes effect once, in the order of the sequence numbers. The command with the next
+ * number runs. A command with an earlier number gets its stored reply. A command with a later number is rejected until
+ * the missing numbers have arrived or the client reports that it has their answers; reads, and commands rejected before
+ * they reached the log, use up numbers too.
  *
- * <p><b>Threading.</b> Machine stage only.
+ * <p><b>Threading.</b> State machine thread only.
  */
 public final class SessionTable {
-    /** By id; the longest idle comes first. */
+    /** The sessions by id, least recently used first. */
     private final LinkedHashMap<Long, ClientState> sessions = new LinkedHashMap<>();
 
     private long bytes;
 
-    /** What to do with a command. */
+    /** The decision whether a session command runs, is answered from a stored reply, or is rejected. */
     public sealed interface Verdict {}
 
-    /** Run it now, and pass its reply to {@link #ran}. */
+    /** The command is new: the caller runs it and passes its reply to {@link #ran}. */
     public record Run() implements Verdict {}
 
     /**
-     * It has run before.
+     * The command is a duplicate and has run before.
      *
-     * @param reply the reply to its first execution
+     * @param reply the reply to the command's first execution
      */
-    @SuppressWarnings("ArrayRecordComponent") // never compared
+    @SuppressWarnings("ArrayRecordComponent") // instances are never compared
     public record Repeat(byte[] reply) implements Verdict {}
 
     /**
-     * Do not run it.
+     * The command is rejected and must not run.
      *
-     * @param error for its client; starts with a code word. It counts as the command's result, which nodes of all
-     *     builds compare: never change a text
+     * @param error the error reply, which starts with its code. The text counts as the command's result, which nodes of
+     *     all versions compare, so never change it
      */
     public record Refuse(String error) implements Verdict {}
 
     private static final Run RUN = new Run();
 
     /**
-     * Opens a session.
+     * Opens a session, and evicts the least recently used sessions if a limit is exceeded.
      *
-     * @param now the command's stamp; unique in the cluster, so it becomes the id
-     * @param bounds in force at this command
-     * @return the id
+     * @param now the command's replicated time, which is unique in the cluster and becomes the session's id
+     * @param bounds the session limits in force for this command
+     * @return the new session's id
      */
     public long open(long now, SessionBounds bounds) {
         expire(now, bounds);
@@ -69,12 +71,12 @@ public final class SessionTable {
     }
 
     /**
-     * Closes a session.
+     * Closes a session and drops its stored replies.
      *
-     * @param id the session
-     * @param now the command's stamp
-     * @param bounds in force at this command
-     * @return whether it existed
+     * @param id the session's id
+     * @param now the command's replicated time
+     * @param bounds the session limits in force for this command
+     * @return whether the session was open
      */
     public boolean close(long id, long now, SessionBounds bounds) {
         expire(now, bounds);
@@ -87,12 +89,11 @@ public final class SessionTable {
     }
 
     /**
-     * Decides what to do with a command, and drops the replies that its client has acknowledged.
+     * Decides whether a session command runs, and drops the replies that the client has acknowledged.
      *
-     * @param tag the command's
-     * @param now the command's stamp
-     * @param bounds in force at this command
-     * @return what to do
+     * @param tag the command's session id and sequence numbers
+     * @param now the command's replicated time
+     * @param bounds the session limits in force for this command
      */
     public Verdict admit(SessionTag tag, long now, SessionBounds bounds) {
         expire(now, bounds);
@@ -135,11 +136,11 @@ public final class SessionTable {
     }
 
     /**
-     * Keeps the reply of a command that has run.
+     * Stores the reply of a command that has run.
      *
-     * @param tag of the command that {@link #admit} just let run
-     * @param reply not empty; null for one that is known to be too long to be kept
-     * @param bounds in force at this command
+     * @param tag the tag of the command that {@link #admit} has just allowed to run
+     * @param reply the non-empty reply; null if the reply is known to be too long to store
+     * @param bounds the session limits in force for this command
      */
     public void ran(SessionTag tag, byte @Nullable [] reply, SessionBounds bounds) {
         ClientState session = sessions.get(tag.session());
@@ -152,7 +153,7 @@ public final class SessionTable {
         evict(bounds);
     }
 
-    /** Time advances only with the log. */
+    /** Removes the sessions that have been idle for too long, measured in replicated time. */
     private void expire(long now, SessionBounds bounds) {
         Iterator<ClientState> idle = sessions.values().iterator();
         while (idle.hasNext()) {
@@ -165,7 +166,10 @@ public final class SessionTable {
         }
     }
 
-    /** Makes room, but never by removing the current session, which is the last. */
+    /**
+     * Evicts the least recently used sessions until the limits hold. The current session, which is the last in the map,
+     * is never evicted.
+     */
     private void evict(SessionBounds bounds) {
         Iterator<ClientState> idle = sessions.values().iterator();
         while (sessions.size() > 1 && (sessions.size() > bounds.most() || bytes > bounds.totalBytes())) {
@@ -174,17 +178,17 @@ public final class SessionTable {
         }
     }
 
-    /** @return the number of open sessions */
+    /** Returns the number of open sessions. */
     public int size() {
         return sessions.size();
     }
 
-    /** @return their approximate memory in bytes */
+    /** Returns the approximate memory of all sessions, in bytes. */
     public long bytes() {
         return bytes;
     }
 
-    /** @return the same, recalculated from scratch */
+    /** Recomputes the approximate memory of all sessions, in bytes. */
     public long bytesAnew() {
         long sum = 0;
         for (ClientState session : sessions.values()) {
@@ -193,7 +197,7 @@ public final class SessionTable {
         return sum;
     }
 
-    /** @return a copy that later commands do not change, so it can be written while they run */
+    /** Returns a copy that later commands do not change, so that a snapshot can write it while commands run. */
     public SessionImage capture() {
         List<SessionImage.Row> rows = new ArrayList<>(sessions.size());
         for (Map.Entry<Long, ClientState> each : sessions.entrySet()) {
@@ -203,12 +207,11 @@ public final class SessionTable {
     }
 
     /**
-     * Reads what {@link SessionImage#writeTo} wrote.
+     * Reads the table that {@link SessionImage#writeTo} has written.
      *
-     * @param format its first byte
-     * @param in is positioned after the table afterwards
-     * @return the table
-     * @throws IOException if the data is invalid, or of a newer version
+     * @param format the table's first byte, which the caller has already read
+     * @param in the input, which is left positioned after the table
+     * @throws IOException if the data is invalid, or was written by a newer version
      */
     static SessionTable read(byte format, DataInput in) throws IOException {
         SessionTable table = new SessionTable();

@@ -9,30 +9,29 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A command that could not be answered yet. Immutable.
+ * A blocking command, such as {@code BLPOP}, that has run and waits for a signal or its timeout. Immutable.
  *
- * @param id the command; the oldest has the smallest
- * @param command with an array of its own
- * @param until when its patience ends, in replicated time
- * @param topics any of which lets it run again
- * @param note what the machine wants to know then
+ * @param id the command's log position; the command that blocked first has the lowest position
+ * @param command the command, backed by its own byte array
+ * @param until the deadline of the command's timeout, in replicated time
+ * @param topics the topics, such as keys, whose signals make the command run again
+ * @param note the bytes that the state machine keeps for the command's next attempt
  */
 public record WaitingCommand(CommandId id, Command command, long until, List<ByteBuffer> topics, ByteBuffer note) {
-    /** Most commands keep nothing. */
+    /** The empty value for a command that keeps no bytes, as most commands do. */
     public static final ByteBuffer NO_NOTE = ByteBuffer.allocate(0);
 
-    /** Approximate memory of the object and its places in the table. */
+    /** The approximate memory of the object and its entries in the table, in bytes. */
     private static final int OVERHEAD = 400;
 
     /**
-     * Keeps a command after its entry is gone.
+     * Creates a blocked command with its own copy of the command's bytes, so that it does not retain the log entry.
      *
-     * @param id the command
-     * @param command may share the entry's array
-     * @param until when its patience ends
-     * @param topics any of which lets it run again
-     * @param note what the machine wants to know then
-     * @return the copy
+     * @param id the command's log position
+     * @param command the command, which may share the log entry's byte array
+     * @param until the deadline of the command's timeout, in replicated time
+     * @param topics the topics whose signals make the command run again
+     * @param note the bytes that the state machine keeps for the command's next attempt
      */
     public static WaitingCommand of(
             CommandId id, Command command, long until, List<ByteBuffer> topics, ByteBuffer note) {
@@ -41,7 +40,10 @@ public record WaitingCommand(CommandId id, Command command, long until, List<Byt
         return new WaitingCommand(id, Command.decode(copy.flip()), until, List.copyOf(topics), note);
     }
 
-    /** @return its approximate memory in bytes: the same on every node and in every build, as a limit depends on it */
+    /**
+     * Returns the approximate memory in bytes. The value must be the same on every node and in every version, because a
+     * replicated limit depends on it.
+     */
     public long cost() {
         return OVERHEAD
                 + command.encodedLength()
@@ -58,7 +60,7 @@ public record WaitingCommand(CommandId id, Command command, long until, List<Byt
         ByteBuffer encoded = ByteBuffer.allocate(command.encodedLength());
         command.encode(encoded);
         write(encoded.flip(), out);
-        // A negative number of topics says that a note comes before them.
+        // A negative topic count means that the kept bytes precede the topics.
         out.writeInt(note.hasRemaining() ? -topics.size() : topics.size());
         if (note.hasRemaining()) {
             write(note.duplicate(), out);

@@ -13,16 +13,23 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands that wait for others. Part of the replicated state: it is changed only by entries, in log order, so it is the
- * same on every node, and snapshots include it. Which client waits for the answer is known to that client's node alone.
+ * The table of all blocked commands in the cluster. It is part of the replicated state: only log entries change it, in
+ * log order, so it is the same on every node, and snapshots include it. Only a client's own node knows which connection
+ * awaits the reply.
  *
- * <p><b>Threading.</b> Machine stage only.
+ * <p><b>Threading.</b> State machine thread only.
  */
 public final class WaitingTable {
-    /** In a snapshot, stands before the table. Client sessions, which come next, begin with another byte. */
+    /**
+     * The byte that precedes this table in a snapshot. The session table, which comes next, starts with a different
+     * byte.
+     */
     static final byte FORMAT = 2;
 
-    /** The same on every node, whatever its heap. Never change it without a new version of the protocol. */
+    /**
+     * The memory limit for all blocked commands. It is the same on every node, whatever the heap size; never change it
+     * without a new protocol version.
+     */
     private static final long MOST_BYTES = 64L << 20;
 
     private static final Comparator<WaitingCommand> BY_TIME =
@@ -41,7 +48,7 @@ public final class WaitingTable {
         return all.size();
     }
 
-    /** @return their approximate memory */
+    /** Returns the approximate memory of all blocked commands, in bytes. */
     public long bytes() {
         return bytes;
     }
@@ -50,15 +57,15 @@ public final class WaitingTable {
         return all.containsKey(id);
     }
 
-    /** @return the command; null if it does not wait */
+    /** Returns the blocked command at the given log position; null if that command is not blocked. */
     public @Nullable WaitingCommand get(CommandId id) {
         return all.get(id);
     }
 
     /**
-     * Adds a command that begins to wait.
+     * Adds a command that has just blocked.
      *
-     * @return false if too many wait already; then it was not added
+     * @return false if the table is full; the command was then not added
      */
     public boolean add(WaitingCommand command) {
         if (bytes + command.cost() > MOST_BYTES) {
@@ -74,9 +81,9 @@ public final class WaitingTable {
     }
 
     /**
-     * Removes a command.
+     * Removes a blocked command from the table.
      *
-     * @return whether it was there
+     * @return whether the command was blocked
      */
     public boolean remove(CommandId id) {
         WaitingCommand removed = all.remove(id);
@@ -97,7 +104,7 @@ public final class WaitingTable {
         return true;
     }
 
-    /** Removes all. */
+    /** Removes all blocked commands. */
     public void clear() {
         all.clear();
         byTime.clear();
@@ -106,10 +113,10 @@ public final class WaitingTable {
     }
 
     /**
-     * Who waits for a topic.
+     * Iterates over the commands that are blocked on a topic, in the order in which they blocked.
      *
-     * @param after the one before; null to begin with the one that has waited longest
-     * @return the next one; null for none
+     * @param after the previous command; null to get the command that has been blocked longest
+     * @return the next command; null if no further command is blocked on the topic
      */
     public @Nullable WaitingCommand next(ByteBuffer topic, @Nullable CommandId after) {
         TreeMap<CommandId, WaitingCommand> waiting = byTopic.get(topic);
@@ -118,22 +125,21 @@ public final class WaitingTable {
         return next == null ? null : next.getValue();
     }
 
-    /** @return the command whose patience ends first; null if none waits */
+    /** Returns the command with the earliest deadline; null if no command is blocked. */
     public @Nullable WaitingCommand first() {
         return byTime.isEmpty() ? null : byTime.first();
     }
 
-    /** @return a copy that later commands do not change, in order */
+    /** Returns an immutable copy of all blocked commands, in log order. */
     public List<WaitingCommand> capture() {
         return List.copyOf(all.values());
     }
 
     /**
-     * Writes a copy, or nothing if it is empty, so that builds that know of no such table can read the snapshot.
+     * Writes a copy of the table to a snapshot. An empty table writes nothing, so that versions without blocking
+     * commands can read the snapshot.
      *
-     * @param captured from {@link #capture}
-     * @param out where to
-     * @throws IOException if that fails
+     * @param captured the result of {@link #capture}
      */
     public static void write(List<WaitingCommand> captured, DataOutput out) throws IOException {
         if (captured.isEmpty()) {
@@ -146,7 +152,7 @@ public final class WaitingTable {
         }
     }
 
-    /** Reads what {@link #write} wrote, after its format. */
+    /** Reads the table that {@link #write} has written, after the format byte. */
     static WaitingTable read(DataInput in) throws IOException {
         WaitingTable table = new WaitingTable();
         for (int left = in.readInt(); left > 0; left--) {

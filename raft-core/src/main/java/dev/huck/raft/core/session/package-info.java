@@ -1,2 +1,2 @@
-/** Client sessions, by which a command that is sent again takes effect only once (dissertation §6.3). */
+/** The replicated client sessions, which make a retried command take effect exactly once (dissertation §6.3). */
 package dev.huck.raft.core.session;

@@ -30,7 +30,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** One node's search for the first difference, step by step: the test says what the others answer, and when. */
+/**
+ * Tests one node's search for the first diverging entry step by step; each test scripts the responses of the other
+ * members.
+ */
 class AgreementSearchTest {
     private static final long SELF = 1;
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -95,7 +98,7 @@ class AgreementSearchTest {
         agreement.reported(new Report(peer, index, digest, 0));
     }
 
-    /** What was asked since this was asked last. */
+    /** Returns and clears the digest requests that the node has sent since the last call. */
     private List<Asked> asked() {
         List<Asked> news = List.copyOf(asked);
         asked.clear();
@@ -112,13 +115,16 @@ class AgreementSearchTest {
         agreement.answered(new Answer(question.call, peer, question.index, oldest, newest, digest));
     }
 
-    /** As a peer does that is right up to an entry, and wrong behind it. */
+    /** Responds like a peer whose digests match up to the given index and differ after it. */
     private void answer(Asked question, long rightTo) {
         long right = state.digest().at(question.index);
         answer(question, question.peer, 1, 1_000_000, question.index <= rightTo ? right : ~right);
     }
 
-    /** Makes 2 differ at an entry and 3 agree, and gives what 2 is asked then. */
+    /**
+     * Starts a search in which member 2 differs at the index and member 3 agrees, and returns the first bisection
+     * request to member 2.
+     */
     private Asked searching(long at) {
         reported(2, at, ~state.digest().at(at));
         List<Asked> all = asked();
@@ -129,7 +135,7 @@ class AgreementSearchTest {
         return askedOnce();
     }
 
-    /** Answers as 2 does that is right up to an entry, until nothing more is asked. */
+    /** Responds to all further requests as member 2, whose digests match up to the given index. */
     private void answerAll(Asked first, long rightTo) {
         for (Asked next = first; next != null; next = asked.isEmpty() ? null : askedOnce()) {
             assertEquals(2, next.peer);
@@ -201,7 +207,7 @@ class AgreementSearchTest {
         stage.pass(SECOND);
         assertEquals(2, reports);
         reported(9, 100, 1);
-        assertEquals(List.of(), asked(), "a stranger");
+        assertEquals(List.of(), asked(), "a report of a non-member is ignored");
         Configuration before = state.configuration();
         state.configured(new Configuration(
                 2,
@@ -276,7 +282,7 @@ class AgreementSearchTest {
         answer(all.get(1), 100);
         answer(all.get(0), 0);
         askedOnce();
-        stage.pass(SECOND * 3 / 4); // more than the patience with those who were asked first
+        stage.pass(SECOND * 3 / 4); // This exceeds the timeout of the initial round of requests.
         assertEquals(List.of(), asked());
     }
 
@@ -293,7 +299,7 @@ class AgreementSearchTest {
         stage.pass(SECOND / 2);
         reported(2, 100, 1);
         List<Asked> again = asked();
-        stage.pass(SECOND * 3 / 4); // more than the patience with the first
+        stage.pass(SECOND * 3 / 4); // This exceeds the timeout of the first search.
         answer(again.get(1), 100);
         answer(again.get(0), 0);
         askedOnce();
@@ -310,7 +316,7 @@ class AgreementSearchTest {
         answer(new Asked(2, middle.call, 0), 59);
         assertEquals(List.of(), asked());
         answer(new Asked(3, middle.call, next.index), 100);
-        assertEquals(List.of(), asked(), "of somebody else");
+        assertEquals(List.of(), asked(), "a response of another member is ignored");
         answerAll(next, 59);
         assertEquals(60, findings.get(0).index());
     }
@@ -343,7 +349,10 @@ class AgreementSearchTest {
         assertEquals(151, askedOnce().index);
     }
 
-    /** Answers 2's questions up to the last, which asks whether it still is as it was. */
+    /**
+     * Responds as member 2 until the final request, which asks whether its state still differs, and returns that
+     * request.
+     */
     private Asked confirming(long rightTo) {
         apply(100);
         Asked next = searching(100);
@@ -386,7 +395,7 @@ class AgreementSearchTest {
         apply(100);
         reported(2, 100, 1);
         List<Asked> all = asked();
-        for (int i : new int[] {0, 2, 3}) { // 3 says nothing
+        for (int i : new int[] {0, 2, 3}) { // Member 3 does not respond.
             answer(all.get(i), all.get(i).peer, 1, 100, 1);
         }
         stage.pass(2 * SECOND);
@@ -403,7 +412,7 @@ class AgreementSearchTest {
         List<Asked> all = asked();
         answer(all.get(0), 2, 1, 100, 1);
         answer(all.get(1), 3, 1, 100, 1);
-        stage.pass(2 * SECOND); // the learners say nothing
+        stage.pass(2 * SECOND); // The learners do not respond.
         answerAll(askedOnce(), 0);
         assertEquals(SELF, findings.get(0).alone());
         assertTrue(findings.get(0).exact());

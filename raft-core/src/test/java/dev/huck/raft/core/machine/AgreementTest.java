@@ -31,13 +31,13 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Several nodes' machines compared, without the machines. */
+/** Tests divergence detection among several nodes, using scripted digests instead of real state machines. */
 class AgreementTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private final StepStage stage = new StepStage();
     private final TreeMap<String, Node> nodes = new TreeMap<>();
-    /** The numbers of all questions. */
+    /** The ids of all digest requests that were sent. */
     private final Set<Long> calls = new TreeSet<>();
 
     private long wall = 1;
@@ -49,11 +49,11 @@ class AgreementTest {
         final List<Divergence> findings = new ArrayList<>();
         final Agreement agreement;
         boolean reachable = true;
-        /** Its machine is written in the other form. */
+        /** Whether this node's state machine uses a command table, which hashes results differently. */
         boolean table;
-        /** Its machine is rebuilt, and right, when it is asked for the time of this number; 0 for never. */
+        /** The number of digest requests after which this node is rebuilt with the correct state; 0 for never. */
         int rebuiltAtQuestion;
-        /** Entries that all apply whenever it is asked. */
+        /** The number of entries that all nodes apply whenever this node receives a digest request. */
         int appliedAtQuestion;
 
         Node(long store, Configuration configuration) throws IOException {
@@ -104,7 +104,9 @@ class AgreementTest {
             apply(to, 0);
         }
 
-        /** Applies up to an entry, with another result than others at one. */
+        /**
+         * Applies entries up to an index, with a result that differs from the other nodes' result at {@code wrongAt}.
+         */
         void apply(long to, long wrongAt) {
             for (long index = state.digest().index() + 1; index <= to; index++) {
                 long result = index == wrongAt ? -1 : index;
@@ -137,7 +139,7 @@ class AgreementTest {
         }
     }
 
-    /** Else a late answer to a question of the earlier process would be taken for one to the new question. */
+    /** Otherwise a late response to the earlier process would be mistaken for a response to a new request. */
     @Test
     void nodeThatIsStartedAgainNumbersItsQuestionsDifferently() throws IOException {
         List<Set<Long>> runs = new ArrayList<>();
@@ -246,7 +248,9 @@ class AgreementTest {
         assertEquals(1, all.get(0).findings.get(0).alone());
     }
 
-    /** What was the same before a restart is computed again after it, from the snapshot on. */
+    /**
+     * A restarted node recomputes the entries after its snapshot, and may then differ at an entry that matched before.
+     */
     @Test
     void firstDifferenceIsFoundBelowWhatWasTheSameBeforeTheOtherOneStartedAgain() throws IOException {
         List<Node> all = cluster(3);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** When a node complains of others' clocks. */
+/** Tests when a node warns about another member's clock. */
 class ClockWatchTest {
     private final Logger log = (Logger) LoggerFactory.getLogger(ClockWatch.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
@@ -52,7 +52,7 @@ class ClockWatchTest {
         }
     }
 
-    /** The beginnings of what was logged. */
+    /** Returns the first part of each logged warning. */
     private List<String> warnings() {
         return lines.list.stream()
                 .map(line -> line.getFormattedMessage().split(":  *synchronise")[0])

@@ -11,7 +11,7 @@ import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Position, time and randomness as a machine sees them. */
+/** Tests the log position, time and random numbers that a state machine sees. */
 final class CommandContextTest {
     private Shell shell;
     private Guest client;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is known of the last entries, however many there are by now. */
+/** Tests which recent digests are kept and can be rehashed as the buffers grow. */
 class DigestTest {
     private static final int RECOUNTED = 1 << 14;
 

@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A machine that differs from the others loses its own snapshots, but never one that the node was sent. */
+/**
+ * Tests that a diverged node discards its own snapshots, but never a snapshot that it has received from another node.
+ */
 final class RebuildTest {
     private static final long BACK_OFF = TimeUnit.SECONDS.toNanos(1);
 
-    /** A node that has applied some entries, and is about to write their snapshot. */
+    /** Returns a node that has applied some entries and has captured a snapshot that is not written yet. */
     private static Shell capturing(int entries) throws IOException {
         Shell shell = new Shell();
         for (int i = 0; i < entries; i++) {

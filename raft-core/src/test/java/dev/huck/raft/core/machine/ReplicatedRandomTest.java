@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** These numbers are part of what nodes agree on: a change here makes old logs replay differently. */
+/** Pins the generated numbers. All nodes must agree on them, and a change would make old logs replay differently. */
 final class ReplicatedRandomTest {
 
     @Test

@@ -24,11 +24,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Capturing, saving and restoring the machine. */
+/** Tests capturing, saving and restoring snapshots of the state machine. */
 final class SnapshotTakerTest {
     private final MemoryDisk disk = new MemoryDisk();
 
-    /** A counter whose snapshots the test chooses. */
+    /** A counter state machine whose snapshot behaviour the test supplies. */
     private static final class Chosen implements Machine {
         private final Function<Chosen, Snapshot> snapshots;
         private long count;
@@ -117,7 +117,7 @@ final class SnapshotTakerTest {
                         "applied 1",
                         "abandoned: the machine could not be captured (see the log of the node)",
                         "applied 2"),
-                // The first turn tells what it applied after it has captured.
+                // The first batch reports its applied index after the capture.
                 List.of(shell.loop.told.get(1), shell.loop.told.get(0), shell.loop.told.get(2)));
     }
 
@@ -155,7 +155,7 @@ final class SnapshotTakerTest {
         shell.commit("inc");
         shell.machines.capture();
         shell.stage.run();
-        shell.commit("error"); // its state is suspect from here on
+        shell.commit("error"); // This command takes the state machine out of service.
         shell.stage.run();
         shell.files.run();
         assertNull(shell.snapshots.newest());
@@ -171,7 +171,7 @@ final class SnapshotTakerTest {
         assertEquals(1, other.snapshots.all().size());
     }
 
-    /** A machine that understands no snapshot. */
+    /** A state machine that rejects every snapshot. */
     private static final class Unreadable implements Machine {
         @Override
         public void command(Applier applier, Command command) {}

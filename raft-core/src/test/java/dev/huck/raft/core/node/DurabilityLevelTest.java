@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Durability is the cluster's: the option of a later start changes nothing. */
+/** Tests that the durability level belongs to the cluster, so that the option of a later start does not change it. */
 @Timeout(60)
 class DurabilityLevelTest {
     private final List<LogStore> opened = new ArrayList<>();
@@ -42,7 +42,7 @@ class DurabilityLevelTest {
     void whoFoundsTheClusterChoosesAndWhoIsStartedWithAnotherLevelFollows(Durability option) throws Exception {
         world.open(Options.builder().durability(Durability.MEDIUM)).close();
         RaftNode again = world.open(Options.builder().durability(option));
-        // A change of the configuration, which has the level in it, is when the log would take another up.
+        // The log would adopt another level at a configuration change, because the configuration contains the level.
         NodeWorld.changed(again, "127.0.0.1:3");
         assertEquals(Durability.MEDIUM, again.raft().configuration().settings().durability());
         again.close();

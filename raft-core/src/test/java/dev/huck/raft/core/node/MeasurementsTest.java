@@ -65,7 +65,7 @@ class MeasurementsTest {
         }
     }
 
-    /** What this prints in the first case is what the page should have. */
+    /** If this test fails, its message contains the table that the page should have. */
     @Test
     void theManualHasEachMetric() throws Exception {
         StringBuilder table = new StringBuilder();
@@ -87,9 +87,9 @@ class MeasurementsTest {
             for (int i = 0; i < 5; i++) {
                 client.send("add", 1).toCompletableFuture().join();
             }
-            client.send("inc").toCompletableFuture().join(); // not in the machine's table
+            client.send("inc").toCompletableFuture().join(); // This command is not in the state machine's command table.
         }
-        // Each stage publishes its own figures, and the reply may be there before any of them has.
+        // Each thread publishes its own metrics, and the reply may arrive before they are published.
         await("applied", () -> value("proposals_applied_total") >= applied + 6);
         await("committed", () -> value("proposals_committed_total") >= committed + 6);
         await("timed", () -> times("other") == 1 && times("add") == 5);

@@ -45,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** How a whole node ends when something beneath it does not do as it should. */
+/** Tests how a node stops, both on request and when its log store, disk, consensus core or state machine fails. */
 @Timeout(60)
 class NodeEndTest {
     @Test
@@ -67,7 +67,7 @@ class NodeEndTest {
         assertTrue(isMarkedClean(world));
     }
 
-    /** Its opening has long succeeded by then. */
+    /** The join fails long after {@code open} has returned. */
     @Test
     void aNodeThatCannotJoinTellsItsListenerWhy() throws Exception {
         NodeWorld world = new NodeWorld(store -> store);
@@ -155,7 +155,7 @@ class NodeEndTest {
                 super.append(entries);
             }
         });
-        // A write waits for the entry under way for one heartbeat at most.
+        // A write waits at most one heartbeat interval for the entry in flight.
         RaftNode node = world.open(Options.builder()
                 .heartbeat(Duration.ofSeconds(20))
                 .electionTimeoutMin(Duration.ofSeconds(60))
@@ -163,7 +163,7 @@ class NodeEndTest {
         awaitLeader(node);
         node.client().send("inc");
         awaitUninterruptibly(underWay);
-        node.client().send("raftpeers").toCompletableFuture().get(10, TimeUnit.SECONDS); // The loop has ended its turn.
+        node.client().send("raftpeers").toCompletableFuture().get(10, TimeUnit.SECONDS); // The event loop has finished its iteration.
         var answer = node.client().send("inc");
         sent.countDown();
         assertThrows(HuckException.class, node::awaitClose);
@@ -225,7 +225,7 @@ class NodeEndTest {
         awaitLeader(node);
         node.client().send("inc");
         assertThrows(HuckException.class, node::awaitClose);
-        // An error of the program says nothing of the disk: what was written is still with the operating system.
+        // A program error says nothing about the disk: the operating system still has the written data.
         boolean ofTheDisk = planned instanceof IOException || planned instanceof UncheckedIOException;
         assertEquals(ofTheDisk ? Loss.POWER : Loss.NONE, world.record().loss());
     }
@@ -334,7 +334,7 @@ class NodeEndTest {
         assertUnknown(world.open().shrinkLog());
     }
 
-    /** It would never end if it held up what is to be appended. */
+    /** The shrink in this test would never finish if it blocked appends. */
     @Test
     void aNodeWritesWhileItsLogShrinks() throws Exception {
         long[] lastWhenItBegan = {-1};
@@ -379,7 +379,7 @@ class NodeEndTest {
         });
         RaftNode node = world.open();
         awaitLeader(node);
-        node.client().send("inc").toCompletableFuture().get(10, TimeUnit.SECONDS); // The next sync is the last one.
+        node.client().send("inc").toCompletableFuture().get(10, TimeUnit.SECONDS); // The next sync is the final sync of the shutdown.
         armed.countDown();
         node.shutdown();
         entered.await();
@@ -418,7 +418,7 @@ class NodeEndTest {
         });
         RaftNode node = world.open();
         awaitLeader(node);
-        node.shrinkLog(); // Whatever it is that reads: all goes through the same stream.
+        node.shrinkLog(); // Any reader would do, because all log access goes through the same queue.
         HuckException stopped = assertThrows(HuckException.StorageFailed.class, node::awaitClose);
         assertTrue(String.valueOf(stopped.getMessage()).contains("start this node again"), stopped.getMessage());
         assertEquals(Loss.NONE, world.record().loss());
@@ -461,7 +461,9 @@ class NodeEndTest {
         assertTrue(world.transportClosed);
     }
 
-    /** A world in which the test ends the ten seconds for which a node that stops waits for its parts. */
+    /**
+     * An environment in which the test triggers the ten-second timeout for which a stopping node waits for its threads.
+     */
     private static class Impatient extends NodeWorld {
         private final CompletableFuture<Runnable> timeout = new CompletableFuture<>();
 
@@ -471,7 +473,7 @@ class NodeEndTest {
 
         void beginsToWait() {}
 
-        /** Waits until they have begun. */
+        /** Waits until the shutdown timeout is scheduled, and then fires it. */
         void passTenSeconds() throws Exception {
             timeout.get().run();
         }

@@ -21,7 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Old backups, copied directories, machines that were set back. */
+/** Tests the detection of nodes that run from an old backup, a copied directory or a rolled-back virtual machine. */
 @Timeout(60)
 class OldCopyTest {
     private static final long OTHER = 4711;
@@ -37,7 +37,7 @@ class OldCopyTest {
         world.receive(new Envelope(to.status().clusterId(), 0, receiver, "127.0.0.1:2", from, heard, message));
     }
 
-    /** Waits until something of a kind was sent, and gives the last. */
+    /** Waits until the node has sent a message of the given type, and returns the first such message. */
     private Envelope sent(Class<? extends PeerMessage> kind) throws InterruptedException {
         while (true) {
             for (Envelope envelope : world.sent) {
@@ -49,7 +49,7 @@ class OldCopyTest {
         }
     }
 
-    /** Makes the other store a member, and the node know its incarnation. */
+    /** Adds the other store as a member, and makes the node record that member's incarnation. */
     private Incarnation admit(Incarnation other) throws Exception {
         while (node.status().role() != Role.LEADER) {
             Thread.sleep(1);
@@ -63,7 +63,7 @@ class OldCopyTest {
                             member,
                             false,
                             false,
-                            NodeWorld.basis(node))); // A leader that has not opened its term yet says no.
+                            NodeWorld.basis(node))); // The leader rejects the request until it has committed an entry of its term.
             Thread.sleep(20);
         }
         Envelope append = sent(Message.Append.class);
@@ -97,7 +97,7 @@ class OldCopyTest {
         RaftNode again = world.open();
         assertEquals(first, world.record().incarnation());
         long self = again.raft().storeId();
-        // Of a life before, or of another copy.
+        // The peer names a run of an earlier incarnation or of another copy.
         receive(again, new Incarnation(5, 55), first.run() + 1, self, new Message.Query(OTHER, self, 0, 6));
         again.close();
         world.open().close();
@@ -136,7 +136,7 @@ class OldCopyTest {
         assertEquals(new Outdated(OTHER, 4, 44, 5), sent(Outdated.class).message());
         world.sent.removeIf(envelope -> envelope.message() instanceof Outdated);
         receive(new Incarnation(5, 56), self, new Message.Query(OTHER, self, 0, 7));
-        assertEquals(new Outdated(OTHER, 5, 56, 5), sent(Outdated.class).message(), "another copy, as often opened");
+        assertEquals(new Outdated(OTHER, 5, 56, 5), sent(Outdated.class).message(), "another copy with the same incarnation number");
         assertTrue(world.sent.stream()
                 .noneMatch(e -> e.message() instanceof Message.QueryReply reply && reply.nonce() != 5));
         node.close();
@@ -156,7 +156,7 @@ class OldCopyTest {
                 .anyMatch(e -> e.message() instanceof Message.QueryReply reply && reply.nonce() == nonce);
     }
 
-    /** Until a member has moved, only the place where it was can tell that it has not. */
+    /** Only the member's old address can show that the member has not moved. */
     @Test
     void aCopyBesideWhichTheOriginalAnswersIsRefusedWhateverItCounts() throws Exception {
         Incarnation known = new Incarnation(5, 55);
@@ -202,7 +202,7 @@ class OldCopyTest {
         receive(new Incarnation(5, 55), self, new Message.Query(OTHER, self, 0, 8));
         while (world.sent.stream()
                 .noneMatch(e -> e.message() instanceof Message.QueryReply reply && reply.nonce() == 8)) {
-            Thread.sleep(1); // What was meant for another run is no reason to stop.
+            Thread.sleep(1); // A notice for another run must not stop the node.
         }
         receive(new Incarnation(5, 55), 0, new Outdated(self, own.number(), own.run(), own.number() + 1));
         HuckException stopped = assertThrows(HuckException.StorageFailed.class, node::awaitClose);

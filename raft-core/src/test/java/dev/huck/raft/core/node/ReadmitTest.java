@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A node with an empty directory that asks for the place of a member. */
+/** Tests a node with an empty directory that asks to replace an existing member. */
 @Timeout(60)
 class ReadmitTest {
     private static final long OLD = 4711;
@@ -43,7 +43,7 @@ class ReadmitTest {
         return new Member(store, id, address, Member.Part.LEARNER, Member.Versions.CURRENT);
     }
 
-    /** Asks until something is sent that is looked for. */
+    /** Sends join requests until the node sends a message that matches the predicate. */
     private PeerMessage ask(Member member, boolean readmit, Predicate<PeerMessage> wanted) throws InterruptedException {
         while (true) {
             world.receive(new Envelope(

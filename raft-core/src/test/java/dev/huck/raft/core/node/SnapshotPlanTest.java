@@ -7,7 +7,9 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 final class SnapshotPlanTest {
-    /** Otherwise the end of one would answer those who asked after the next had been captured. */
+    /**
+     * Otherwise the end of one snapshot would complete requests that were made after the next snapshot was captured.
+     */
     @Test
     void oneSnapshotIsTakenAtATime() throws IOException {
         Shell shell = new Shell();

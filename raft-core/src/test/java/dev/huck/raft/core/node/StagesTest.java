@@ -13,19 +13,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** No stage waits for another, so there is no circle of stages that wait for each other, however full they are. */
+/**
+ * Checks that no thread of the engine blocks on another thread, so that threads can't deadlock however full their
+ * queues are.
+ */
 class StagesTest {
     private static final Path ENGINE = Path.of("src/main/java/dev/huck/raft/core");
     private static final Pattern WAITS = Pattern.compile(
             "CountDownLatch|BlockingQueue|BlockingDeque|CyclicBarrier|Semaphore"
                     + "|Phaser|Exchanger|Thread\\.sleep|\\.(wait|await|park|parkNanos)\\(|(?<!options)\\.join\\(\\)|[fF]uture\\.get\\(");
     /**
-     * Of a stage of its own thread, which sleeps when there is nothing to do; of what writes a large file, or reads a bad
-     * sector again, and rests for a moment;
-     * and of the thread of whoever closes a node.
+     * The files that may block: the event thread, which parks when idle; the disk code, which pauses while writing a
+     * large file or retrying a bad sector; and the code that runs on the thread that closes a node.
      */
     private static final Set<String> OUTSIDE =
-            Set.of("ThreadStage.java", "RealDisk.java", "Files.java", "ServingNode.java");
+            Set.of("JvmEventThread.java", "FileSystemDisk.java", "FileReads.java", "AbstractNode.java");
 
     @Test
     void noStageWaitsForAnother() throws IOException {

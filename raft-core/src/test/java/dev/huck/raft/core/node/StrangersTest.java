@@ -23,12 +23,15 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whoever can reach a node may ask to join, invite it and answer it; none of that ends it. */
+/**
+ * Tests that a node survives invalid join requests, invitations and replies, which anyone who can reach the node may
+ * send.
+ */
 @Timeout(60)
 class StrangersTest {
     private final NodeWorld world = new NodeWorld(store -> store);
 
-    /** What makes no sense, or only to somebody else. */
+    /** Returns join messages that are invalid or meant for another node. */
     private static List<PeerMessage> nonsense(long self, String address) {
         List<PeerMessage> all = new ArrayList<>();
         for (long store : new long[] {self, -1, Long.MIN_VALUE, 4711}) {

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who may come in at a node, and what becomes of them when the users change. */
+/** Tests who may log in to a node, and what happens to connected clients when ACL users change. */
 class AccessTest {
     private static final String SECRET = "the password of the node";
     private static final String WRONG = "WRONGPASS invalid username-password pair or user is disabled.";
@@ -47,7 +47,7 @@ class AccessTest {
         return guest.session.login(user, password.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Applies what was written, and returns what this client has got. */
+    /** Commits all submitted writes, and returns the replies that the client has received. */
     private String received(Guest guest) {
         shell.stage.run();
         while (!shell.loop.submitted.isEmpty()) {
@@ -132,7 +132,7 @@ class AccessTest {
         Guest other = shell.connect();
         assertNull(login(app, "app", ""));
         set("app off");
-        assertFalse(app.connection.closed, "who is in stays in");
+        assertFalse(app.connection.closed, "a logged-in client stays connected");
         assertEquals(WRONG, login(other, "app", ""));
         assertEquals(":1", received(owner.send("ACL DELUSER app nobody")));
         assertTrue(app.connection.closed);
@@ -181,7 +181,7 @@ class AccessTest {
             assertEquals(WRONG, login(guest, "default", "guess" + i));
             guest.session.reply(sink -> sink.error(WRONG));
             guest.session.flush();
-            assertEquals("-" + WRONG, guest.received(), "the first ones cost nothing");
+            assertEquals("-" + WRONG, guest.received(), "the first failed logins are not delayed");
         }
         long began = shell.stage.now();
         int guesses = 0;
@@ -197,7 +197,7 @@ class AccessTest {
             guesses++;
         }
         assertTrue(guesses <= 21, guesses + " guesses in two seconds");
-        assertNull(login(shell.connect(), "default", SECRET), "right ones only wait for their turn");
+        assertNull(login(shell.connect(), "default", SECRET), "a correct password is accepted");
     }
 
     @Test
@@ -214,7 +214,10 @@ class AccessTest {
         assertNull(login(shell.connect(), "default", SECRET));
     }
 
-    /** A program's own client may do everything; one that acts for a connection logs in like that. */
+    /**
+     * The application's own client has all permissions; a client that acts for a connection must log in like that
+     * connection.
+     */
     @Test
     void servicesActForTheirClientsUser() {
         set("app on nopass +ping");
@@ -257,7 +260,7 @@ class AccessTest {
         return bytes.toByteArray();
     }
 
-    /** Else whoever was removed since the last snapshot could come in for a moment. */
+    /** Otherwise a user who was deleted since the last snapshot could log in for a moment. */
     @Test
     void usersStayWhileTheMachineIsRebuilt() {
         set("app on nopass +ping");

@@ -27,7 +27,10 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Only the node that a client is connected to knows who it is, also where commands are forwarded. */
+/**
+ * Tests that only the node to which a client is connected knows the client's identity, even when commands are
+ * forwarded.
+ */
 final class CallerTest {
     private final Shell shell = new Shell(new MemoryDisk(), Members::new);
 
@@ -35,7 +38,7 @@ final class CallerTest {
         shell.boot();
     }
 
-    /** Serves those who have logged in. */
+    /** A state machine that serves only clients that have sent its own login command. */
     private static final class Members implements Machine {
         private long count;
         private final CommandTable commands = CommandTable.builder()
@@ -67,7 +70,7 @@ final class CallerTest {
         }
     }
 
-    /** The leader's side of a client of another node. */
+    /** The leader's connection to a follower's client. */
     private static final class Far implements RemoteConnection {
         private final TestConnection replies = new TestConnection(false);
 

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Which commands come into {@code SLOWLOG}. */
+/** Tests which commands are recorded in {@code SLOWLOG}. */
 class CommandTimesTest {
     private static final long LONG = 20_000_000;
 

@@ -9,7 +9,7 @@ import dev.huck.raft.core.testing.Shell.Guest;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** Client sessions from the connection to the machine: a command sent again takes effect once. */
+/** Tests client sessions from the connection to the state machine: a retried command takes effect once. */
 class ExactlyOnceTest {
     private final MemoryDisk disk = new MemoryDisk();
     private Shell shell;
@@ -26,7 +26,7 @@ class ExactlyOnceTest {
         return guest.received();
     }
 
-    /** The first entry's stamp in a {@link Shell}. */
+    /** Opens a session, whose id is the timestamp of the first entry in a {@link Shell}. */
     private String open() {
         assertEquals(":1000", write("raft session open"));
         return "raft session do 1000 ";
@@ -102,7 +102,7 @@ class ExactlyOnceTest {
         shell.files.run();
         Shell restarted = new Shell(disk);
         restarted.machines.boot();
-        // The shell of a test numbers its entries anew; two are in the snapshot.
+        // A new test node numbers its entries from 1 again, and the snapshot covers two entries.
         restarted.commit("inc");
         restarted.commit("inc");
         shell = restarted;

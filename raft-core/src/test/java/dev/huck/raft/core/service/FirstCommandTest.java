@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a program sends to its own node right after opening it. */
+/** Tests commands that an application sends to its own node right after opening the node. */
 @Timeout(60)
 class FirstCommandTest {
     private static Options.Builder quick() {
@@ -36,7 +36,7 @@ class FirstCommandTest {
     void firstCommandAfterARestartIsCarriedOut(boolean forward) throws Exception {
         LogStore log = new Spoiled(new MemoryLogStore()) {
             @Override
-            public void close() {} // the next start finds it again
+            public void close() {} // The log stays open, so that the next start can reuse it.
         };
         NodeWorld world = new NodeWorld(store -> log);
         for (int start = 1; start <= 4; start++) {

@@ -22,7 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A client of a node that forwards: the order on its connection, and what it is told. */
+/** Tests the command order and the replies for a client of a follower that forwards to the leader. */
 final class ForwardedSessionTest {
     private static final ReadOptions LOW = ReadOptions.at(Consistency.LOW);
 
@@ -75,7 +75,7 @@ final class ForwardedSessionTest {
         Operation write = departed();
         assertTrue(shell.loop.submitted.isEmpty());
         answered(write, 1, 41);
-        answered(write, 1, 42); // a frame that arrived twice
+        answered(write, 1, 42); // A duplicate of the reply frame.
         assertEquals(":41", client.received());
         shell.stage.run();
         assertTrue(shell.loop.submitted.isEmpty());
@@ -127,7 +127,7 @@ final class ForwardedSessionTest {
         }
         both.connect().send("inc");
         both.stage.run();
-        assertTrue(both.loop.take().forward, "writes do not");
+        assertTrue(both.loop.take().forward, "writes are still forwarded");
     }
 
     @Test
@@ -165,7 +165,7 @@ final class ForwardedSessionTest {
         shell.loop.forwards = false;
         client.send("add 5");
         shell.stage.run();
-        // Here the log does know of the connection, so the read is no reason to wait.
+        // On the leader, a write keeps its link to its connection, so it need not wait for the read.
         for (String name : List.of("inc", "add")) {
             Operation next = shell.loop.take();
             assertEquals(name, Objects.requireNonNull(next.command).name());
@@ -180,7 +180,7 @@ final class ForwardedSessionTest {
         shell.machines.fail(List.of(write), ReplicationErrors.UNKNOWN);
         String answer = client.received();
         assertTrue(answer.startsWith("-UNKNOWN "), answer);
-        answered(write, 1, 1); // too late
+        answered(write, 1, 1); // This reply arrives too late.
         assertEquals("", client.received());
         assertTrue(shell.loop.submitted.isEmpty());
     }
@@ -212,7 +212,7 @@ final class ForwardedSessionTest {
         assertEquals(List.of(Answer.Outcome.ANSWERED, Answer.Outcome.UNKNOWN), outcomes);
     }
 
-    /** Older nodes read these, and sessions store them. */
+    /** Older nodes decode these replies, and sessions store them. */
     @Test
     void withoutTheMarkAMachinesErrorHasTheBytesOfAnyOther() {
         ReplyBytes reply = new ReplyBytes();

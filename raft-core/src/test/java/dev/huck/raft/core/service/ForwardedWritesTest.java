@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Writes that were forwarded to a leader which does not answer: the log tells what became of them. */
+/** Tests how a follower learns from the log the outcome of forwarded writes that the leader never answers. */
 final class ForwardedWritesTest {
     private static final long SECOND = 1_000_000_000L;
 
@@ -39,7 +39,7 @@ final class ForwardedWritesTest {
         return shell.loop.take();
     }
 
-    /** The link to the leader is given up. */
+    /** Simulates the loss of the link to the leader, with these operations unanswered. */
     private void unanswered(Operation... operations) {
         List.of(operations).forEach(Operation::willReturn);
         shell.machines.unanswered(List.of(operations), shell.term);
@@ -91,7 +91,7 @@ final class ForwardedWritesTest {
         client.send("inc");
         Operation write = departed();
         unanswered(write);
-        shell.commit("inc"); // of the same term
+        shell.commit("inc"); // This entry belongs to the same term.
         client.send("add 5");
         shell.stage.run();
         assertTrue(shell.loop.submitted.isEmpty(), "neither the write, nor what comes after it");
@@ -256,7 +256,7 @@ final class ForwardedWritesTest {
         shell.configure(2);
         client.send("inc");
         assertNull(departed().origin());
-        unanswered(marked); // The leader may have known of the other member before it wrote the command.
+        unanswered(marked); // The leader may have learned of the older member before it logged the command.
         shell.beginTerm();
         String received = client.received();
         assertTrue(received.startsWith("-UNKNOWN "), received);

@@ -25,13 +25,13 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Commands after which a connection belongs to something else. */
+/** Tests commands that hand their connection over to another protocol. */
 class HandOverTest {
     private final Connection connection = new Connection();
     private ClientCommands session;
     private Shell shell;
 
-    /** Hands over the connection of every command but {@code inc}. */
+    /** A state machine that takes over the connection for every command except {@code inc}. */
     private static final class Giver implements Machine {
         @Override
         public void command(Applier applier, Command command) {
@@ -81,14 +81,16 @@ class HandOverTest {
         }
     }
 
-    /** Even if there was so much before it that reading would go on once that is answered. */
+    /**
+     * This holds even if the earlier commands have paused reading, which would normally resume once they are answered.
+     */
     @Test
     void nothingIsReadUntilEverythingBeforeItIsAnswered() {
         for (int i = 0; i < Flow.MAX_OPERATIONS; i++) {
             send("inc");
         }
         send("take");
-        assertFalse(connection.reading, "what follows is not for this engine");
+        assertFalse(connection.reading, "the following bytes belong to the other protocol");
         session.flush();
         shell.stage.run();
         assertFalse(connection.isTaken);

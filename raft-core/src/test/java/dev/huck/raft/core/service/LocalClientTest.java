@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The client in the process behaves as a connection does. */
+/** Tests that the in-process client behaves like a network connection. */
 final class LocalClientTest {
     private Shell shell;
     private Client client;
@@ -176,7 +176,7 @@ final class LocalClientTest {
         shell = new Shell(new MemoryDisk(), Accounts::new);
         client = new LocalClient(shell.context, shell.machines);
         List<CompletableFuture<Answer>> answers = new ArrayList<>();
-        // As it is routed, written and read; at its turn and before it.
+        // The error is raised in routing, in a write and in a read, both at the head of the queue and behind it.
         for (String line : List.of("routed", "write", "read", "write", "table", "raft session do 1 1 1 write")) {
             answers.add(client.ask(Shell.command(line)).toCompletableFuture());
         }
@@ -194,7 +194,7 @@ final class LocalClientTest {
         assertEquals(new Answer(new Result.Error("BUSY account"), Answer.Outcome.REFUSED), refused.join());
     }
 
-    /** Else a snapshot that the client asks for next is refused, as if nothing had changed. */
+    /** Otherwise a snapshot that the client requests next would be rejected, as if nothing had changed. */
     @Test
     void writeCountsAsAppliedBeforeItIsAnswered() {
         long before = shell.machines.appliedIndex();
@@ -205,7 +205,7 @@ final class LocalClientTest {
         assertTrue(atTheReply.getNow(before) > before);
     }
 
-    /** Says what a node would say. */
+    /** A state machine whose errors look like the node's own BUSY errors. */
     private static final class Accounts implements Machine {
         @Override
         public void command(Applier applier, Command command) {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What an exception out of the application means, place by place. */
+/** Tests how the node handles an exception from the state machine in routing, in writes, in reads and in replies. */
 final class MachineFaultTest {
     private static final String REBUILDING = "-MACHINE this node's state is being rebuilt after a failure at index 2"
             + " (see the log of the node); nothing was done, ask another node or try again later";
@@ -130,7 +130,7 @@ final class MachineFaultTest {
         String unknown =
                 "-UNKNOWN the command is committed at index 2, but this node's machine failed before its result"
                         + " was known; check whether it was applied before retrying";
-        // The first one's result is known: the entry is committed and all nodes compute the same.
+        // The first write's result is known, because the entry is committed and all nodes compute the same result.
         assertEquals(":2 " + unknown + " " + unknown, client.received());
     }
 
@@ -279,7 +279,10 @@ final class MachineFaultTest {
         assertTrue(shell.loop.told.get(0).startsWith("failed 1 "));
     }
 
-    /** Else the core, set back by word of a restart that is older, waits for ever for what was applied long ago. */
+    /**
+     * Otherwise the consensus core, reset by an outdated restart notification, would wait forever for entries that are
+     * long applied.
+     */
     @Test
     void entriesThatAreAppliedAlreadyAreReportedOnceMore() {
         client.send("inc");

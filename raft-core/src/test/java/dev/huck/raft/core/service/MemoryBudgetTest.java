@@ -20,7 +20,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What all clients together can make a node hold is bounded, whatever kind of command it is, and all of it is given back. */
+/**
+ * Tests that the memory held by all clients' commands is bounded for every kind of command, and is released completely.
+ */
 final class MemoryBudgetTest {
     private static final long LIMIT = 8 << 20;
     private static final int MEGABYTE = 1 << 20;
@@ -44,7 +46,7 @@ final class MemoryBudgetTest {
         return guest;
     }
 
-    /** A client whose commands wait until {@link #release}. */
+    /** Returns a client whose commands are queued behind a slow command until {@link #release} is called. */
     private Guest blocked() {
         Guest guest = connect().send("RAFTSNAPSHOT");
         shell.stage.run();
@@ -125,7 +127,7 @@ final class MemoryBudgetTest {
         submit(large, "inc", MEGABYTE);
         assertEquals(BUSY, large.received());
         submit(large, "ECHO", MEGABYTE);
-        assertTrue(large.received().startsWith("$"), "who waits for nobody holds nothing");
+        assertTrue(large.received().startsWith("$"), "a command that is answered at once holds no memory");
         shell.commitAll();
         assertEquals(":1 +PONG :1", small.received());
         int refused = 0;
@@ -136,7 +138,7 @@ final class MemoryBudgetTest {
         assertTrue(refused >= 12 && refused <= 13, refused + " refused");
     }
 
-    /** Else what follows would be read in another way than its client, who sent it along, has just asked for. */
+    /** Otherwise reads pipelined after the command would not use the options that the client has just set. */
     @Test
     void howAConnectionReadsIsSetHoweverLittleMemoryThereIs() {
         for (int i = 0; i < 20; i++) {
@@ -220,7 +222,7 @@ final class MemoryBudgetTest {
         Guest modest = blocked();
         modest.session.reply(sink -> sink.simple("transport's own"));
         modest.session.flush();
-        assertFalse(modest.connection.closed, "who takes little is served whatever the others hold");
+        assertFalse(modest.connection.closed, "a client with little memory is served whatever other clients hold");
     }
 
     @Test
@@ -271,7 +273,7 @@ final class MemoryBudgetTest {
         release();
         String received = guest.received();
         assertEquals(1, count(received, "-UNKNOWN "));
-        assertTrue(received.endsWith(" :3"), "a short one is paid for");
+        assertTrue(received.endsWith(" :3"), "a short reply is covered by the fixed overhead");
     }
 
     @Test

@@ -10,7 +10,10 @@ import java.io.IOException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A follower with one subscriber has forwarded a {@code PUBLISH}, and the leader, which has seven, has replied. */
+/**
+ * Tests the reply to a {@code PUBLISH} that a follower with one subscriber has forwarded to a leader with seven
+ * subscribers.
+ */
 class OwnAnswersTest {
     private Shell shell;
     private Guest publisher;
@@ -34,7 +37,7 @@ class OwnAnswersTest {
 
     @Test
     void followerAnswersOnceItHasAppliedTheEntry() {
-        assertTrue(shell.loop.told.contains("refresh"), "it asks what is committed");
+        assertTrue(shell.loop.told.contains("refresh"), "the follower requests the commit index");
         shell.commitForwarded(publish);
         assertEquals(":1 +PONG", publisher.received());
         shell.stage.pass(2_000_000_000L);

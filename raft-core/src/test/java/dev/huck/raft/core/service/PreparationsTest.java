@@ -24,7 +24,7 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** On whose behalf prepared commands are executed, and by whom. */
+/** Tests that a prepared command runs on the state machine with the identity and settings of the original client. */
 class PreparationsTest {
     private Shell shell;
     private ClientCommands session;
@@ -40,7 +40,7 @@ class PreparationsTest {
         }
     };
 
-    /** Its clients choose what {@code run} gives. */
+    /** A state machine whose {@code run} command prepares the command given in its arguments. */
     private static final class Runner implements Machine {
         private final CommandTable commands = CommandTable.builder()
                 .prepared("run", atLeast(1), (caller, command) -> chosen(command), UnaryOperator.identity())

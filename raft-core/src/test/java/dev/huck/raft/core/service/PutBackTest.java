@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is taken for a client that does not get it. */
+/** Tests that an element popped for a client that never receives it is pushed back. */
 class PutBackTest extends WithPops {
     @Test
     void pushThatIsInTheLogBeforeTheNewsThatTheClientHasLeftIsNotLost() {
@@ -101,7 +101,7 @@ class PutBackTest extends WithPops {
         assertLeft("[a]");
     }
 
-    /** With Ratis, no node sweeps. */
+    /** With the Ratis engine, no node sweeps blocked commands that have no client. */
     @Test
     void commandThatBeginsToWaitAfterItsTimeoutIsCancelled() {
         shell.loop.leadsSince = Long.MAX_VALUE;
@@ -117,7 +117,7 @@ class PutBackTest extends WithPops {
         assertLeft("[a]");
     }
 
-    /** Returns what the log has of it. */
+    /** Submits a pop that times out, and returns its operation so that the test can commit it late. */
     private Operation timedOut() {
         shell.configure(3);
         Guest guest = shell.connect().send("pop 0");
@@ -185,7 +185,7 @@ class PutBackTest extends WithPops {
         assertLeft("[]");
     }
 
-    /** Only the client's node knows what the client has got. */
+    /** Only the client's own node knows which replies the client has received. */
     @Test
     void nothingIsPutBackForTheClientOfAnotherNode() {
         shell.commit("pop 0", "push a");
@@ -232,7 +232,7 @@ class PutBackTest extends WithPops {
         assertLeft("[b]");
     }
 
-    /** Fails a write and those that follow it. Returns the next attempt; null if there is none. */
+    /** Fails a write and its retries for the given time. Returns the next attempt; null if the write was given up. */
     private Operation failsFor(int seconds, Operation write) {
         long end = shell.environment.nanoTime() + seconds * 1_000_000_000L;
         while (write != null && shell.environment.nanoTime() < end) {
@@ -276,7 +276,7 @@ class PutBackTest extends WithPops {
         assertEquals(0, shell.wiring.replicatedClients().sessions().size());
     }
 
-    /** Returns the write that puts an element back, which is not committed. */
+    /** Returns a submitted but uncommitted write that pushes an element back. */
     private Operation unpop() {
         Guest gone = shell.connect().send("pop 0");
         received(gone);

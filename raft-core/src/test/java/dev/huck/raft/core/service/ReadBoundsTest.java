@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Reads at LOW that bound how old the state may be, and what a connection is told of the log. */
+/**
+ * Tests low-consistency reads with a minimum index or a maximum staleness, and the log index that a connection reports.
+ */
 final class ReadBoundsTest {
     private static final long MILLIS = 1_000_000L;
     private static final ReadOptions LOW = ReadOptions.at(Consistency.LOW);
@@ -72,7 +74,7 @@ final class ReadBoundsTest {
         assertEquals("", client.received());
         shell.stage.pass(400 * MILLIS);
         assertTrue(client.received().startsWith("-CLUSTERDOWN"));
-        // And one that comes when nothing waits.
+        // A read that arrives on an idle connection gets the full timeout too.
         client.read(LOW.minIndex(2), "get");
         shell.stage.pass(9_900 * MILLIS);
         assertEquals("", client.received());
@@ -142,7 +144,7 @@ final class ReadBoundsTest {
         client.read(maxStale(60_000), "get");
         assertEquals(":0", client.received());
         shell.commit("error");
-        shell.stage.pass(20_000 * MILLIS); // rebuilt
+        shell.stage.pass(20_000 * MILLIS); // The state machine is rebuilt during this time.
         client.read(maxStale(60_000), "get");
         assertEquals("", client.received());
     }

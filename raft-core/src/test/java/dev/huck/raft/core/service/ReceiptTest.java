@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A pop of the element "registered" asks for a receipt, which pushes "receipt". */
+/**
+ * Tests delivery acknowledgements. A pop of the element "registered" asks for an acknowledgement, which pushes the
+ * element "receipt".
+ */
 class ReceiptTest extends WithPops {
     @Test
     void isSentForACommandThatDidNotWait() {
@@ -57,7 +60,7 @@ class ReceiptTest extends WithPops {
         assertLeft("[receipt]");
     }
 
-    /** As a transport does for a client that sends no more. */
+    /** A transport closes the connection in this way for a client that has half-closed it. */
     @Test
     void isSentIfTheConnectionIsClosedRightAfterTheReply() {
         shell.commit("push registered");
@@ -114,7 +117,7 @@ class ReceiptTest extends WithPops {
         assertLeft("[a]");
     }
 
-    /** Returns the command for which the reply has to wait. */
+    /** Serves a pop while an earlier command is uncommitted, and returns that earlier command. */
     private Operation servedOutOfTurn(Guest guest) {
         shell.commit("push registered");
         guest.send("push a", "pop 0");

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How clients are told that another node leads. */
+/** Tests the error replies that redirect a client to the leader. */
 class RedirectTest {
     @ParameterizedTest
     @CsvSource({

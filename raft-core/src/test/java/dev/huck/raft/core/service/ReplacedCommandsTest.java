@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.huck.raft.core.testing.Shell.Guest;
 import org.junit.jupiter.api.Test;
 
-/** Commands in whose place the machine gives others. */
+/** Tests commands that the state machine replaces with other commands, directly or through a preparation. */
 class ReplacedCommandsTest extends WithQueue {
     @Test
     void whoLeavesWhileACommandIsPreparedLeavesNothingBehind() {

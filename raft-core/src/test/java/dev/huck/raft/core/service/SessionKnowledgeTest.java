@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a transport asks of a session, and has it forget. */
+/** Tests the methods by which a transport asks whether a command is known, and resets a connection. */
 final class SessionKnowledgeTest {
     private Shell shell;
     private Guest client;
@@ -21,12 +21,15 @@ final class SessionKnowledgeTest {
         client = shell.connect();
     }
 
-    /** A machine's own MULTI is its own, also where it is in the free form, called wrongly, or broken. */
+    /**
+     * A command counts as the state machine's own even if it is undeclared, called with wrong arguments, or throws. A
+     * transport relies on this for a state machine's own MULTI.
+     */
     @ParameterizedTest
     @CsvSource({
-        "PING, true", // the node's
-        "get, true", // in the machine's table
-        "inc, true", // in its free form
+        "PING, true", // a built-in command
+        "get, true", // declared in the state machine's command table
+        "inc, true", // handled by the state machine without a declaration
         "needroute, true",
         "refuse, true",
         "bug, true",
@@ -42,6 +45,6 @@ final class SessionKnowledgeTest {
     void resetForgetsHowTheConnectionReads() {
         assertEquals("+OK :0", client.send("RAFT READ LOW", "get").received());
         client.session.reset();
-        assertEquals("", client.send("get").received(), "asked of the leader again");
+        assertEquals("", client.send("get").received(), "the read needs the leader again");
     }
 }

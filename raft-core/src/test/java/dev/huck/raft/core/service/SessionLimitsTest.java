@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What one client can make a node hold is bounded. */
+/** Tests the limits on the commands and replies that one connection can make a node hold. */
 final class SessionLimitsTest {
     private Shell shell;
     private Guest client;

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Commands of a connection take effect, and are answered, in order. */
+/** Tests that the commands of a connection take effect and are answered in order. */
 final class SessionOrderTest {
     private Shell shell;
     private Guest client;
@@ -55,7 +55,7 @@ final class SessionOrderTest {
         client.send("inc");
         client.connection.meanwhile = () -> {
             client.session.submit(Shell.command("PING"));
-            // Written now, it would leave with the flush that is under way.
+            // If the reply were written now, it would go out with the flush in progress.
             assertFalse(client.connection.replies().toString().contains("PONG"));
         };
         shell.commitAll();

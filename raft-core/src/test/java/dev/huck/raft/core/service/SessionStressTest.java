@@ -28,12 +28,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** Several connections, the machine stage and a core, each on a thread of its own. */
+/**
+ * Runs several connections, the state machine thread and a fake consensus core on real threads, and checks each
+ * connection's replies.
+ */
 final class SessionStressTest {
     private static final int CLIENTS = 3;
     private static final int COMMANDS = 20_000;
 
-    /** A number per client. */
+    /** A state machine with one counter per client. */
     private static final class Numbers implements Machine {
         private final Map<String, Long> numbers = new HashMap<>();
 
@@ -58,7 +61,7 @@ final class SessionStressTest {
         }
     }
 
-    /** A client that checks that nobody writes to it while somebody else does. */
+    /** A reply sink that counts the times at which two threads write to it at once. */
     private static final class Checked extends TextSink {
         private final AtomicBoolean busy;
         private final AtomicInteger clashes;
@@ -121,7 +124,7 @@ final class SessionStressTest {
         }
     }
 
-    /** Proposes, rejects, commits and confirms in random portions, in the order of a log. */
+    /** Acts as the consensus core: rejects, commits and confirms operations in random portions, in log order. */
     private static void playCore(Shell shell, ConcurrentLinkedQueue<List<Operation>> submitted, AtomicBoolean done) {
         Random random = new Random(99);
         List<Operation> writes = new ArrayList<>();
@@ -154,7 +157,7 @@ final class SessionStressTest {
         }
     }
 
-    /** Sends commands in random pipelines on a thread of its own. */
+    /** A client that sends pipelines of random length on its own thread. */
     private static final class Client {
         final Thread thread = new Thread(this::send);
         private final Shell shell;
@@ -204,7 +207,7 @@ final class SessionStressTest {
                 }
                 session.flush();
                 if (random.nextInt(50) == 0) {
-                    // So that the connection's own thread gets to answer, too.
+                    // Wait for all replies, so that the connection's own thread also gets to answer commands.
                     Awaitility.await()
                             .pollInterval(Duration.ofMillis(1))
                             .atMost(Duration.ofSeconds(60))

@@ -18,7 +18,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Peers send to a node whose loop stands still: it keeps what it may, and goes on from there. */
+/**
+ * Tests a node whose Raft event loop is stalled: the node queues peer messages up to a limit, and processes them when
+ * the loop resumes.
+ */
 class StandingLoopTest {
     private static final int MEGABYTE = 1 << 20;
     private static final long TWO_WINDOWS = 2 * Limits.DEFAULT.windowMemory();

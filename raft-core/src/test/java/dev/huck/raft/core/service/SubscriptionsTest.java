@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Messages for clients that subscribe to channels, and commands for those that watch all. */
+/** Tests the delivery of pub/sub messages to subscribers, and of commands to {@code MONITOR} clients. */
 class SubscriptionsTest {
     private Shell shell;
 
@@ -111,7 +111,7 @@ class SubscriptionsTest {
         assertEquals("*3 $message $news $new", received(guest));
     }
 
-    /** They answer the command with an error, and the machines would differ. */
+    /** An older member would answer the command with an error, and the states would diverge. */
     @Test
     void nothingIsPublishedWhileAMemberKnowsNoMessages() {
         Member old = new Member(1, "old", "10.0.0.1:1", Member.Part.VOTER, new Member.Versions(1, 2, 1, 1));
@@ -145,7 +145,7 @@ class SubscriptionsTest {
         }
         assertTrue(taken > 300, taken + " were taken");
         assertEquals(":0", received(shell.connect().send("publish " + name + taken + " a")), "nothing was done");
-        assertEquals("*3 $subscribe $news :1", received(shell.connect().send("subscribe news")), "few are free");
+        assertEquals("*3 $subscribe $news :1", received(shell.connect().send("subscribe news")), "a few subscriptions are not charged");
 
         received(greedy.send("unsubscribe " + name + 0, "unsubscribe " + name + 1));
         assertTrue(received(greedy.send("subscribe " + name + taken)).startsWith("*3 $subscribe"));

@@ -9,7 +9,7 @@ import dev.huck.raft.core.testing.Shell.Guest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Time that goes on by itself. */
+/** Tests that ticks advance replicated time while there are no writes. */
 class TicksTest extends WithQueue {
     @Test
     void theMachineIsCalledWhenSomethingIsDue() {
@@ -34,14 +34,14 @@ class TicksTest extends WithQueue {
         }
     }
 
-    /** The next leader's clock may be behind, and then the time would not have come after all. */
+    /** The next leader's clock may be behind, and then the deadline would not have passed after all. */
     @Test
     void readThatReliesOnTheClockWaitsForTheLog() {
         Guest guest = shell.connect();
         received(guest.send("alarm 9000"));
         shell.wall = 9_000;
         guest.read(Consistency.LOW, "rung");
-        assertEquals("$[]", guest.received(), "that sees the time of the last write");
+        assertEquals("$[]", guest.received(), "a low-consistency read sees the time of the last write");
         guest.send("rung");
         shell.stage.run();
         shell.machines.readReady(List.of(shell.loop.take()), shell.machines.appliedIndex(), 0);
@@ -49,7 +49,7 @@ class TicksTest extends WithQueue {
         assertEquals("$[rung]", received(guest));
     }
 
-    /** The leader's own tick may still be on its way. */
+    /** The leader's own tick may not have reached the follower yet. */
     @Test
     void followerHasTheTimeWrittenBeforeItAnswersAReadThatReliesOnIt() {
         Guest guest = shell.connect();

@@ -18,10 +18,10 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Replies that were written and not flushed are in no transport's limits; so they are few, however many clients there are. */
+/** Tests that unflushed replies, which no transport limit counts, stay small however many clients there are. */
 final class UnflushedRepliesTest {
     private static final int CLIENTS = 60;
-    /** What may wait at the most, and one reply of a megabyte that makes it more. */
+    /** The limit on unflushed bytes, plus one reply of a megabyte that exceeds the limit. */
     private static final long MOST = (1 << 20) + (1 << 20) + 1000;
 
     private final Meter meter = new Meter();
@@ -155,7 +155,7 @@ final class UnflushedRepliesTest {
         shell.machines.readReady(List.of(read), 0, 3);
         shell.stage.run();
         assertEquals(List.of(read), shell.loop.submitted);
-        // One for what was too long to wait, one at the end; of the read nothing.
+        // One flush for the long reply and one at the end of the batch; the lease read has sent nothing.
         assertEquals(2, connections.get(0).flushes);
         shell.machines.readReady(List.of(read), 0, 0);
         shell.stage.run();

@@ -11,9 +11,9 @@ import dev.huck.raft.core.testing.Shell;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** A client that reads none of its replies costs no more than the memory of its commands. */
+/** Tests that a client that does not read its replies costs no more than the memory of its commands. */
 final class UnreadRepliesTest {
-    /** Every flush is more than the client takes at once. */
+    /** Returns a client that submits reads and whose connection becomes unwritable after each flush. */
     private static Shell.Guest deaf(Shell shell, int questions) {
         Shell.Guest guest = shell.connect();
         guest.connection.meanwhile = () -> guest.connection.writable = false;
@@ -30,7 +30,7 @@ final class UnreadRepliesTest {
         Shell.Guest guest = deaf(shell, 10);
         shell.stage.run();
         assertEquals(1, guest.connection.flushes);
-        shell.commit("inc"); // Others go on.
+        shell.commit("inc"); // Other work continues meanwhile.
         shell.stage.run();
         assertEquals(1, guest.connection.flushes);
         guest.connection.writable = true;
@@ -65,7 +65,10 @@ final class UnreadRepliesTest {
         assertEquals(0, shell.budget.held());
     }
 
-    /** They would keep others from being served; the transport disconnects those that leave the most unread. */
+    /**
+     * Such clients would otherwise starve other clients. The transport disconnects the clients with the most unread
+     * replies.
+     */
     @Test
     void clientsThatDoNotReadKeepNoMoreThanHalfOfTheMemoryForCommands() throws IOException {
         Shell shell = new Shell(new Budget(64 << 10));

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** Commands of a follower's clients that wait for others. */
+/** Tests blocking commands that a follower forwards to the leader. */
 class WaitingAtLeaderTest extends WithQueue {
     @Test
     void whatALostLeaderHasTakenForAClientAtOnceIsAnsweredFromTheLog() {
@@ -42,7 +42,7 @@ class WaitingAtLeaderTest extends WithQueue {
         assertEquals("", guest.received(), "the leader's answer comes too late");
     }
 
-    /** The read comes first on its connection, so nothing else can be answered before it. */
+    /** The read is first on its connection, so no other command can be answered before it. */
     @Test
     void readThatIsGivenBackIsNotHeldBackByACommandAfterIt() {
         shell.loop.forwards = true;
@@ -63,7 +63,7 @@ class WaitingAtLeaderTest extends WithQueue {
         assertTrue(replies.endsWith(" +a"), replies);
     }
 
-    /** The leader may have ended the command before this node's machine stage hears that the client has left. */
+    /** The leader may end the command before this node's state machine thread learns that the client has left. */
     @Test
     void whatFollowsAForwardedCommandThatWaitsIsDroppedWithIt() {
         shell.loop.forwards = true;
@@ -99,7 +99,7 @@ class WaitingAtLeaderTest extends WithQueue {
         shell.beginTerm();
         shell.commit("push a");
         assertEquals("", guest.received());
-        assertEquals(List.of(), shell.loop.submitted, "not while the link has it");
+        assertEquals(List.of(), shell.loop.submitted, "the command is not resent while the old link holds it");
         pop.willReturn();
         shell.machines.unanswered(List.of(pop), lost);
         shell.stage.run();

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Commands that wait for others. */
+/** Tests blocking commands on the leader. */
 class WaitingTest extends WithQueue {
     @Test
     void waitsUntilAnotherCommandMakesItPossible() {
@@ -24,7 +24,7 @@ class WaitingTest extends WithQueue {
         assertEquals("", received(second));
         Guest other = shell.connect().send("push a");
         assertEquals(":1", received(other));
-        assertEquals("$a", first.received(), "who has waited longest comes first");
+        assertEquals("$a", first.received(), "the client that blocked first is served first");
         assertEquals("", second.received());
         assertEquals(":1", received(other.send("push b")));
         assertEquals("$b", second.received());
@@ -60,7 +60,7 @@ class WaitingTest extends WithQueue {
         assertEquals("", patient.received());
     }
 
-    /** Returns a client that waits after the one that has timed out. */
+    /** Commits a pop whose client has already timed out, and returns a second client that is blocked behind it. */
     private Guest commitAfterATimeout() {
         Guest late = shell.connect().send("pop 0");
         shell.stage.run();
@@ -106,7 +106,7 @@ class WaitingTest extends WithQueue {
         assertEquals("$a", received(other.send("pop 0")));
     }
 
-    /** The machine stage is busy with other things, and others' commands do not need it to get into the log. */
+    /** The state machine thread may be busy, and other clients' writes reach the log without it. */
     @Test
     void whatIsPushedAfterItsClientHasLeftIsNotLost() {
         Guest gone = shell.connect().send("pop 0");
@@ -117,7 +117,7 @@ class WaitingTest extends WithQueue {
         assertEquals("$a", received(other.send("pop 0")));
     }
 
-    /** It may be gone, and nobody can tell. */
+    /** A half-closed client may be gone, and the node can't tell. */
     @Test
     void clientThatSendsNoMoreIsNotWaitedFor() {
         Guest before = shell.connect().send("pop 0");
@@ -196,7 +196,7 @@ class WaitingTest extends WithQueue {
         other.send("pop 1");
         assertEquals("", received(other));
         pass(2_000);
-        assertEquals("$-1", received(other), "the one that waited has it");
+        assertEquals("$-1", received(other), "the restored blocked command has consumed the element");
     }
 
     @Test
@@ -237,7 +237,7 @@ class WaitingTest extends WithQueue {
     void nodeThatHearsNothingMoreAnswersAllTheSame() {
         Guest guest = shell.connect().send("pop 0");
         assertEquals("", received(guest));
-        shell.loop.forwards = true; // It does not lead any more, and is told nothing.
+        shell.loop.forwards = true; // The node has lost leadership and receives no more entries.
         for (int i = 0; i < 8; i++) {
             shell.stage.pass(1_000_000_000L);
         }

@@ -8,7 +8,7 @@ import dev.huck.raft.core.testing.Shell.Guest;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** For tests of the writes that a node sends after a pop. */
+/** The base class for tests of the push-backs and delivery acknowledgements that a node writes after a pop. */
 abstract class WithPops extends WithQueue {
     void relay(Operation forwarded, Consumer<ReplyBytes> answer) {
         ReplyBytes reply = new ReplyBytes();

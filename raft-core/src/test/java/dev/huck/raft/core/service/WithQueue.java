@@ -24,13 +24,13 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 
-/** A node whose machine has commands that wait for others, a time that is due, and commands that are replaced. */
+/** The base class for tests that need a state machine with blocking commands, a timer and replaced commands. */
 abstract class WithQueue {
     private static final byte[] PUSHED = {1};
 
     Shell shell;
 
-    /** Hands out what was pushed, and has an alarm. */
+    /** A state machine with a queue of elements and one alarm timer. */
     static final class Queue implements Machine {
         private final ArrayDeque<String> elements = new ArrayDeque<>();
         private final List<String> rung = new ArrayList<>();
@@ -156,7 +156,7 @@ abstract class WithQueue {
         shell.stampsByClock = true;
     }
 
-    /** Commits what the node submits, and what that leads to; returns what the client gets. */
+    /** Commits everything that the node submits, until the node is idle, and returns the client's replies. */
     String received(Guest guest) {
         shell.stage.run();
         while (!shell.loop.submitted.isEmpty()) {
@@ -178,7 +178,7 @@ abstract class WithQueue {
         shell.stage.pass(passed);
     }
 
-    /** A client of this node, which does not lead, wants an element. */
+    /** Makes the node a forwarding follower, and returns a client that has sent a blocking pop. */
     Guest forwarding() {
         shell.loop.forwards = true;
         shell.configure(3);
@@ -187,7 +187,7 @@ abstract class WithQueue {
         return guest;
     }
 
-    /** The leader will not answer. */
+    /** Simulates the loss of the leader before it has answered the operation. */
     void lose(Operation forwarded) {
         forwarded.willReturn();
         shell.machines.unanswered(List.of(forwarded), shell.term);
@@ -200,7 +200,7 @@ abstract class WithQueue {
         return other;
     }
 
-    /** A client of this node waits at the leader, which is another one. */
+    /** Returns a follower's client whose pop is blocked at the leader. */
     Guest waitsAtLeader() {
         Guest guest = forwarding();
         Operation pop = shell.loop.take();

@@ -30,7 +30,7 @@ class SessionTableTest {
         return new SessionTag(session, sequence, firstUnanswered);
     }
 
-    /** Sends a command through the table; what runs replies with its number. */
+    /** Passes a command through the table. A command that runs replies with its sequence number. */
     private static String send(SessionTable table, SessionTag tag, long now, SessionBounds bounds) {
         Verdict verdict = table.admit(tag, now, bounds);
         if (verdict instanceof Run) {
@@ -50,7 +50,7 @@ class SessionTableTest {
         return send(table, tag, now, ROOMY);
     }
 
-    /** The whole of a table's life in one script; what is on the right is what it must say. */
+    /** Runs a session table through its whole life cycle, and checks each verdict and the final contents. */
     @Test
     void tableAfterAScriptedLogIsAsWritten() {
         assertEquals(10, table.open(10, ROOMY));
@@ -70,7 +70,7 @@ class SessionTableTest {
         assertEquals("NOSESSION", send(tag(20, 1, 1), 42));
         assertEquals(50, table.open(50, ROOMY));
         assertEquals("session 10 used 38 last 3 [r3]\nsession 50 used 50 last 0 []\n", text(table.capture()));
-        assertEquals("NOSESSION", send(tag(10, 4, 4), 1_038), "idle for the whole of its life");
+        assertEquals("NOSESSION", send(tag(10, 4, 4), 1_038), "the session has expired");
         assertEquals("session 50 used 50 last 0 []\n", text(table.capture()));
     }
 
@@ -124,7 +124,7 @@ class SessionTableTest {
         assertEquals("ran", send(table, tag(1, 2, 1), 3, tight));
         assertEquals("ran", send(table, tag(1, 3, 1), 4, tight));
         assertEquals("BUSY", send(table, tag(1, 4, 1), 5, tight));
-        assertEquals("ran", send(table, tag(1, 4, 3), 6, tight), "what was refused can be sent again");
+        assertEquals("ran", send(table, tag(1, 4, 3), 6, tight), "a rejected command can be retried");
         assertEquals("r3", send(table, tag(1, 3, 3), 7, tight));
     }
 

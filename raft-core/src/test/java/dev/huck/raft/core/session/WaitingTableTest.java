@@ -38,7 +38,7 @@ class WaitingTableTest {
         WaitingCommand first = Objects.requireNonNull(table.next(B, null));
         assertEquals(7, first.id().index());
         assertEquals(9, Objects.requireNonNull(table.next(B, first.id())).id().index());
-        assertEquals(9, Objects.requireNonNull(table.first()).id().index(), "its patience ends first");
+        assertEquals(9, Objects.requireNonNull(table.first()).id().index(), "the command with the earliest deadline is first");
         assertTrue(table.remove(new CommandId(9, 0)));
         assertFalse(table.remove(new CommandId(9, 0)));
         assertNull(table.next(A, null));
