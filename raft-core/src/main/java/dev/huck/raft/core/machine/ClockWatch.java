@@ -46,7 +46,7 @@ final class ClockWatch {
         if (before == ENOUGH - 1) {
             LOG.warn(
                     "the clock of the member at {} is {} ms {} this node's: synchronise them, for example with NTP."
-                            + " What expires does so by the clock of the node that leads",
+                            + " Keys and timeouts expire by the leader's clock",
                     mail.addressOf(member),
                     Math.abs(ahead),
                     ahead > 0 ? "ahead of" : "behind");

@@ -49,7 +49,7 @@ public final class Proposals {
         try {
             command = write.get();
         } catch (RuntimeException e) {
-            LOG.error("the machine failed to give the write that it has proposed", e);
+            LOG.error("the state machine failed to supply the write that it has proposed", e);
             return;
         }
         send(clients.get(), command);
@@ -60,7 +60,7 @@ public final class Proposals {
         var unused = client.send(command).thenAccept(result -> {
             client.close();
             if (result instanceof Result.Error error) {
-                LOG.debug("'{}', which the machine has proposed, was answered: {}", command.name(), error.message());
+                LOG.debug("the write '{}' that the state machine proposed has failed: {}", command.name(), error.message());
             }
         });
     }

@@ -80,7 +80,7 @@ public final class PutBacks {
                     .map(command -> new Write(Objects.requireNonNull(command), context.index(), failures + ATTEMPTS))
                     .toList());
         } catch (RuntimeException e) {
-            LOG.error("the machine failed to say how to put back what it took at index {}", context.index(), e);
+            LOG.error("the state machine failed to supply the writes that push back the element popped at index {}", context.index(), e);
         }
     }
 
@@ -180,8 +180,8 @@ public final class PutBacks {
      */
     private static void warn(Write write, String why) {
         LOG.warn(
-                "what was taken at index {} for a client that did not get it may be lost, as {} has failed: {};"
-                        + " `huck-log dump` shows the command there: check its key, and add again what is missing",
+                "an element popped at index {} never reached its client and may be lost, as the push-back {} has failed: {};"
+                        + " `huck-log dump` shows the command at that index: check its key, and add the missing element again",
                 write.index,
                 write.command.name(),
                 why);

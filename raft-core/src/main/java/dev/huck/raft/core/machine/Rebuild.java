@@ -114,7 +114,7 @@ public final class Rebuild {
             LOG.error(
                     "this node's state still differs from the others' at index {} and can't be rebuilt: it continues"
                             + " to vote and to store the log, but serves nothing. Empty its directory and let it join"
-                            + " again; then look for what is not deterministic in the machine",
+                            + " again; then look for non-deterministic code in the state machine",
                     index);
         } else {
             rebuildLater();
@@ -125,7 +125,7 @@ public final class Rebuild {
         try {
             return state.goBefore(index, base);
         } catch (IOException e) {
-            LOG.error("can't set aside snapshots of the state that differs", e);
+            LOG.error("can't discard the snapshots of the diverged state", e);
             return false;
         }
     }

@@ -194,8 +194,8 @@ public final class Receipts {
         } else {
             open.decrementAndGet();
             LOG.warn(
-                    "what a client was given may be given out again, as {} has failed: {};"
-                            + " check that this node can reach a leader, and whether that work was done twice",
+                    "an element that a client has received may be delivered again, as the acknowledgement {} has failed: {};"
+                            + " check that this node can reach a leader, and whether the element was processed twice",
                     write.name(),
                     why);
         }

@@ -138,7 +138,7 @@ public final class Subscriptions {
         try {
             news.accept(listener);
         } catch (RuntimeException e) {
-            LOG.error("a listener in this process failed; the node goes on", e);
+            LOG.error("an in-process message listener has thrown an exception; the node continues", e);
         }
     }
 

@@ -27,19 +27,19 @@ public final class Measurements {
                     "has_leader",
                     "Whether this node knows a leader.",
                     now -> flag(now.status.leader().isPresent())),
-            gauge("is_leader", "Whether this node leads.", now -> flag(now.leads())),
+            gauge("is_leader", "Whether this node is the leader.", now -> flag(now.leads())),
             counter("leader_changes_seen", "How often this node has learned of a new leader.", "leader_changes"),
             counter("elections", "How often this node has stood for election.", "elections"),
             gauge("term", "The current term.", now -> now.status.term()),
             counter("proposals_committed", "Entries that a majority has stored.", "entries_committed"),
-            counter("proposals_applied", "Entries that this node's machine has executed.", "entries_applied"),
+            counter("proposals_applied", "Entries that this node's state machine has applied.", "entries_applied"),
             gauge(
                     "proposals_pending",
                     "Entries in this node's log that it does not know to be committed.",
                     now -> Math.max(0, now.status.lastIndex() - now.status.commitIndex())),
             counter(
                     "proposals_failed",
-                    "Writes that no leader took in time, or that were answered with UNKNOWN.",
+                    "Writes that no leader accepted in time, or that were answered with UNKNOWN.",
                     "writes_failed"),
             gauge("last_index", "The last entry in this node's log.", now -> now.status.lastIndex()),
             gauge(
@@ -48,7 +48,7 @@ public final class Measurements {
                     now -> now.status.commitIndex()),
             gauge(
                     "applied_index",
-                    "The last entry that this node's machine has executed.",
+                    "The last entry that this node's state machine has applied.",
                     now -> now.status.appliedIndex()),
             gauge(
                     "snapshot_index",
@@ -61,11 +61,11 @@ public final class Measurements {
                     now -> List.of(now.metrics.syncs().sample(Map.of()))),
             histogram(
                     "commit_duration_seconds",
-                    "On the leader, from an entry in its log until a majority has stored it.",
+                    "On the leader, the time from appending an entry until a majority has stored it.",
                     now -> List.of(now.metrics.commits().sample(Map.of()))),
             histogram(
                     "command_duration_seconds",
-                    "From the arrival of a client's command at this node until its reply leaves.",
+                    "The time from the arrival of a client's command at this node until its reply is sent.",
                     Reading::commands),
             // peers
             histogram(
@@ -81,13 +81,13 @@ public final class Measurements {
             new Definition(
                     "peer_up",
                     Metric.Type.GAUGE,
-                    "On the leader, whether it hears from a member.",
+                    "On the leader, whether a member responds.",
                     now -> now.others((member, to) -> sample(to, flag(!now.cluster.isSilent(member.storeId()))))),
             counter("peer_sent_bytes", "Bytes sent to other nodes.", "peer_bytes_sent"),
             counter("peer_received_bytes", "Bytes received from other nodes.", "peer_bytes_received"),
             counter(
                     "peer_messages_dropped",
-                    "Messages of other nodes that were dropped because too many waited.",
+                    "Messages from other nodes that were dropped because the inbound queue was full.",
                     "peer_messages_dropped"),
             // clients
             gauge("clients", "Clients that are connected.", now -> now.clients.connected.get()),
@@ -104,7 +104,7 @@ public final class Measurements {
             new Definition(
                     "reads_total",
                     Metric.Type.COUNTER,
-                    "Reads by consistency.",
+                    "Reads, by consistency level.",
                     now -> now.counted("reads_", "consistency")),
             new Definition(
                     "rejected_total",
@@ -113,11 +113,11 @@ public final class Measurements {
                     now -> now.counted("rejected_", "reason")),
             gauge(
                     "commands_under_way_bytes",
-                    "Memory that commands in progress take.",
+                    "Memory used by commands in progress.",
                     now -> now.count("commands_under_way_bytes")),
             gauge(
                     "commands_under_way_limit_bytes",
-                    "What they may take before commands are answered with BUSY.",
+                    "The memory limit for commands in progress, above which commands get BUSY.",
                     now -> now.count("commands_under_way_limit")),
             // storage
             counter("log_written_entries", "Entries written to the log.", "log_entries_written"),
@@ -130,10 +130,10 @@ public final class Measurements {
             counter("snapshot_sent_bytes", "Bytes of snapshots sent to other nodes.", "snapshot_bytes_sent"),
             counter("snapshot_received_bytes", "Bytes of snapshots received.", "snapshot_bytes_received"),
             gauge("disk_used_bytes", "The size of the node's directory.", now -> now.count("disk_used_bytes")),
-            gauge("disk_free_bytes", "Free space on its disk.", now -> now.count("disk_free_bytes")),
+            gauge("disk_free_bytes", "Free space on the disk of the node's directory.", now -> now.count("disk_free_bytes")),
             // health
-            gauge("ready", "Whether /readyz would send clients here.", now -> flag(now.ready)),
-            counter("machine_failures", "How often the machine failed and had to be rebuilt.", "machine_failures"),
+            gauge("ready", "Whether this node is ready for clients, as /readyz reports.", now -> flag(now.ready)),
+            counter("machine_failures", "How often the state machine failed and had to be rebuilt.", "machine_failures"),
             counter("divergences", "How often nodes were found to have different states.", "divergences"),
             counter("events_dropped", "Events that a slow listener has missed.", "events_dropped"),
             // the process
@@ -141,7 +141,7 @@ public final class Measurements {
                 Runtime runtime = Runtime.getRuntime();
                 return runtime.totalMemory() - runtime.freeMemory();
             }),
-            gauge("heap_max_bytes", "What the heap may grow to.", now -> Runtime.getRuntime()
+            gauge("heap_max_bytes", "The maximum size of the Java heap.", now -> Runtime.getRuntime()
                     .maxMemory()));
 
     private final Metrics metrics;

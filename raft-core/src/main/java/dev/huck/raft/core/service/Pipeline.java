@@ -124,7 +124,7 @@ final class Pipeline {
      */
     void enqueueAnyway(Operation operation) {
         if (!batch.addAnyway(operation)) {
-            LOG.warn("closing {}: the commands waiting in this node use too much memory", replies);
+            LOG.warn("closing {}: the pending commands of this node's clients use too much memory", replies);
             dropped = true;
             replies.abort();
         }

@@ -113,7 +113,7 @@ final class Timekeeper {
         try {
             return Math.min(patience, state.machine().nextTick());
         } catch (RuntimeException e) {
-            LOG.error("the machine can't say when its next tick is due; it gets none", e);
+            LOG.error("the state machine's nextTick() has failed, so no tick is scheduled for it", e);
             return patience;
         }
     }
