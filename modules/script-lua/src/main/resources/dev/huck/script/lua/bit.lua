@@ -1,4 +1,4 @@
--- Operations on 32 bits. Java does them; this checks the arguments.
+-- Redis's library of 32-bit operations. Java computes them; these wrappers check the arguments.
 local sandbox = ...
 local checkNumbers, select = sandbox.checkNumbers, select
 

@@ -1,4 +1,4 @@
--- JSON as Redis has it, with its limits and errors.
+-- Redis's cjson library, with the same limits and errors.
 local sandbox = ...
 local null, complain, misuse = sandbox.null, sandbox.complain, sandbox.misuse
 local byte, char, find, format, gsub, match, sub =
@@ -41,7 +41,7 @@ local function number(value)
   return format("%." .. options.digits .. "g", value)
 end
 
--- The length of an array, with gaps; nil for what is an object.
+-- Returns the length of a table as a JSON array, including gaps; nil if the table is a JSON object.
 local function length(table)
   local last, count = 0, 0
   sandbox.spendOnPass(table)
@@ -132,7 +132,7 @@ local function utf8(code)
   return char(0xf0 + floor(code / 262144), 0x80 + floor(code / 4096) % 64, 0x80 + floor(code / 64) % 64, 0x80 + code % 64)
 end
 
--- Returns a character written as \uXXXX, or two of these, and where it ends.
+-- Decodes a \uXXXX escape or a surrogate pair, and returns the character and its end position.
 local function unicode(text, at)
   local code = tonumber(match(text, "^\\u(%x%x%x%x)", at) or "", 16)
   if code and code >= 0xd800 and code < 0xdc00 then
@@ -148,7 +148,7 @@ local function unicode(text, at)
   return utf8(code), at + 6
 end
 
--- All of these get the place of the first character, and return the value and the place behind it.
+-- Each decode function takes the position of the first character, and returns the value and the position after it.
 local function decodeString(text, at)
   local from = at + 1
   local to = find(text, '["\\]', from)
@@ -180,7 +180,7 @@ end
 
 local function decodeNumber(text, at)
   local written = match(text, "^[-+]?0[xX]%x+", at)
-  if not written then -- In two parts: one pattern would try every way to split the digits.
+  if not written then -- Match in two parts, because a single pattern would try every way to split the digits.
     written = match(text, "^[-+]?%d+%.?%d*", at)
     written = written and written .. (match(text, "^[eE][-+]?%d+", at + #written) or "")
   end
@@ -196,7 +196,7 @@ local function decodeNumber(text, at)
   end
 end
 
--- What is at a place, for errors.
+-- Describes the token at a position, for error messages.
 local function token(text, at)
   if at > #text then
     return "T_END"
@@ -289,7 +289,7 @@ function cjson.decode(...)
     end
     text = sandbox.globals.tostring(text)
   end
-  sandbox.limits.spendOnText(text) -- Spaces and digits are read in one step, however many they are.
+  sandbox.limits.spendOnText(text) -- Spaces and digits are read in one step, however many there are.
   local value, at = decode(text, skip(text, 1), 0)
   at = skip(text, at)
   if at <= #text then
@@ -298,7 +298,7 @@ function cjson.decode(...)
   return value
 end
 
--- Each changes an option for this script, and returns it.
+-- Each of these functions changes an option for the current script, and returns its value.
 local function integer(name, option, least, most)
   cjson[name] = function(value)
     if value ~= nil then

@@ -1,4 +1,4 @@
--- MessagePack as Redis has it.
+-- Redis's cmsgpack library, which encodes and decodes MessagePack.
 local sandbox = ...
 local complain, misuse, readFloat, writeFloat = sandbox.complain, sandbox.misuse, sandbox.readFloat, sandbox.writeFloat
 local globals, helpers, stored = sandbox.globals, sandbox.helpers, sandbox.stored
@@ -7,7 +7,7 @@ local concat, floor, next, select, type, unpack = sandbox.tables.concat, math.fl
 
 local DEEPEST = 16
 
--- An integer below 2^64 as this many bytes.
+-- Encodes an integer below 2^64 in the given number of bytes.
 local function integer(value, size)
   if size == 1 then
     return char(value)
@@ -34,11 +34,11 @@ local function packNumber(value)
     or value >= -128 and "\208" .. char(256 + value)
     or value >= -32768 and "\209" .. integer(65536 + value, 2)
     or value >= -2 ^ 31 and "\210" .. integer(2 ^ 32 + value, 4)
-    -- The two halves, as 2^64 + value is not exact.
+    -- Encode the two halves separately, because 2^64 + value is not exact as a double.
     or "\211" .. integer(floor(value / 2 ^ 32) + 2 ^ 32, 4) .. integer(value % 2 ^ 32, 4)
 end
 
--- What is long says how long; short, if given, is the first byte for what is not.
+-- Encodes a header with a length. If short is given, it is the base of the one-byte header for small lengths.
 local function header(length, short, most, one, two, four)
   return length <= most and char(short + length)
     or one and length < 256 and char(one, length)
@@ -201,7 +201,7 @@ function unpackValue(text, at)
   return reader(text, at)
 end
 
--- Up to limit values from an offset; 0 for all.
+-- Unpacks up to limit values from an offset; a limit of 0 unpacks all values.
 local function unpackSome(name, text, limit, offset)
   if type(text) ~= "string" then
     misuse(1, name, "string expected, got " .. (text == nil and "no value" or type(text)))

@@ -1,13 +1,13 @@
--- Long strings with the same hash. Java counts what making them takes (Collisions.java), and has to be told which there are.
+-- Reports long strings to Java, which charges for strings with the same hash (HashCollisionCounter.java).
 local sandbox = ...
 local java = sandbox.java
 local select, type = select, type
 
 local LONG = java.long
-local HUGE = 10000 -- bytes of a string that is worth reading only once
-local FREE = 1000 -- long strings that Java is not told of, so that most scripts never call it for this
-local CALL = 100 -- what telling Java of a string adds to the size of a walk
-local MANY = 500 -- strings with one hash that are worth a walk. A step counts once more for every so many keys among them
+local HUGE = 10000 -- a string of this many bytes is read only once in a walk
+local FREE = 1000 -- the number of long strings that are not reported, so that most scripts never call Java for this
+local CALL = 100 -- how much reporting one string to Java adds to the cost of a walk
+local MANY = 500 -- strings with one hash that justify a walk; each step costs one more for every this many colliding keys
 
 local free, due, weight
 
@@ -18,7 +18,7 @@ function collisions.begin()
   free, due, weight = FREE, 0, 0
 end
 
--- Tells of a new string, and passes it on.
+-- Reports a new string to Java, and returns the string.
 local function made(text)
   if #text >= LONG then
     if free > 0 then
@@ -31,7 +31,7 @@ local function made(text)
 end
 collisions.made = made
 
--- The same for the captures of a match.
+-- Reports the captures of a match as new strings.
 function collisions.captured(...)
   for i = 1, select("#", ...) do
     local capture = select(i, ...)
@@ -42,14 +42,14 @@ function collisions.captured(...)
   return ...
 end
 
--- Tells Java which strings the collector has left, and finds out how many keys have the same hash.
+-- Reports the strings that have survived a collection to Java, and counts the table keys that have the same hash.
 local function recount(threads, steps)
   local keys, huge = {}, {}
   java.forget()
   local size = sandbox.walk(threads, function(text, isKey)
     if #text < LONG then
       return 0
-    elseif isKey then -- Each time, as the order of a walk differs between nodes.
+    elseif isKey then -- Count every use as a key, because the order of a walk differs between nodes.
       keys[#keys + 1] = text
     end
     if huge[text] then
@@ -65,10 +65,10 @@ local function recount(threads, steps)
     colliding = colliding + (java.colliding(keys[i]) >= MANY and 1 or 0)
   end
   weight = math.floor(math.min(colliding, java.mostColliding()) / MANY)
-  due = steps + size -- The walk is not counted, so it has to be rare in a script that keeps much.
+  due = steps + size -- The walk is not charged, so it must be rare in a script that retains much memory.
 end
 
--- After a collection. Returns how many more steps each counts as from now on: any of them may look through all those keys.
+-- Called after a collection. Returns the surcharge on each further step, since any step may search all colliding keys.
 function collisions.weigh(threads, steps)
   if steps >= due and java.mostColliding() >= MANY then
     sandbox.aside(recount, threads, steps)

@@ -1,12 +1,12 @@
--- Lua's error and assert. They find their place in the script as if the sandbox's functions were not on the stack.
+-- Lua's error and assert. Both compute the error's location as if the sandbox's functions were not on the stack.
 local sandbox = ...
 local asText, globals, int, misuse, spend = sandbox.asText, sandbox.globals, sandbox.int, sandbox.misuse, sandbox.spend
 local assert, error, getinfo, select, type = assert, error, debug.getinfo, select, type
 
-local FRAMES = 16 -- as many count as a step: Lua goes through all before the one that it is asked for
+local FRAMES = 16 -- stack frames that count as one step, as Lua traverses all frames up to the requested level
 local isText = {string = true, number = true}
 
--- What Lua puts before a message. A function in C, such as pcall, counts as a level, but has no place.
+-- Returns the location prefix of an error message. A C function such as pcall counts as a level, but has no location.
 local function place(level)
   local depth, frame = 1, nil
   while level > 0 do
@@ -37,7 +37,7 @@ function globals.assert(...)
   if holds then
     return ...
   elseif select("#", ...) == 0 or problem ~= nil and not isText[type(problem)] then
-    assert(...) -- which complains
+    assert(...) -- raises Lua's own error
   end
   error(place(1) .. asText(problem or "assertion failed!"), 0)
 end

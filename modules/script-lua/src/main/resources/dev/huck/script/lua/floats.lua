@@ -1,8 +1,8 @@
--- Floating-point numbers as bytes, the most significant first.
+-- Converts floating-point numbers to and from big-endian bytes.
 local sandbox = ...
 local byte, char, floor, frexp, huge, ldexp = string.byte, string.char, math.floor, math.frexp, math.huge, math.ldexp
 
--- The bits: fraction bits, exponent bits; bytes.
+-- The numbers of fraction bits and exponent bits, by size in bytes.
 local formats = {[4] = {23, 8}, [8] = {52, 11}}
 
 -- Returns the sign, the exponent and the fraction as stored, rounded.
@@ -19,7 +19,7 @@ local function parts(value, size)
   elseif value == 0 then
     return sign, 0, 0
   end
-  local part, power = frexp(value) -- part is from 0.5
+  local part, power = frexp(value) -- part is at least 0.5 and less than 1
   power = power - 1 + bias
   local scaled = power > 0 and (part * 2 - 1) * 2 ^ fraction or ldexp(part, fraction + power)
   local whole = floor(scaled)

@@ -1,4 +1,4 @@
--- Libraries of functions. While one is loaded it sees nothing but redis.register_function and what belongs to it.
+-- Function libraries. While a library is being loaded, it sees only redis.register_function and a few related members.
 local sandbox = ...
 local missing, problem, redis = sandbox.missing, sandbox.problem, sandbox.redis
 local concat, find, next, select, setmetatable, tostring, type, xpcall =
@@ -93,7 +93,7 @@ for _, name in next, {
 end
 setmetatable(loading, {__index = missing})
 
--- The same for all libraries: first what is there while they are loaded, then what scripts have.
+-- The environment that all libraries share: the loading API during a load, and the globals of scripts afterwards.
 local surroundings = {}
 local around = sandbox.face(surroundings)
 local whileLoading = {__index = setmetatable({redis = sandbox.face(loading)}, {__index = missing})}
@@ -111,7 +111,7 @@ function sandbox.adoptLibrary(library)
   return sandbox.adopt(library, around)
 end
 
--- Returns whether it can be loaded, and its functions or an error.
+-- Loads a library. Returns whether it succeeded, and the library's functions or an error.
 function sandbox.register(library)
   sandbox.begin()
   local ok, failure = sandbox.finish(xpcall(function()

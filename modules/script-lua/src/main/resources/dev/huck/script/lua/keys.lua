@@ -1,7 +1,7 @@
--- Tables, functions and coroutines as keys.
+-- Makes tables, functions and coroutines deterministic as table keys.
 --
--- Lua places such a key by its address, which differs between nodes. The order of all keys of that table would differ, and so
--- would the length of one with gaps. So a handle is stored in its place: a pointer to nothing, numbered in the order of first use.
+-- Lua hashes such a key by its address, which differs between nodes. The table's iteration order would differ, and so would the
+-- length of a table with gaps. So a handle is stored instead: a light userdata, numbered in the order of first use.
 local sandbox = ...
 local behind, complain, globals, helpers, misuse = sandbox.behind, sandbox.complain, sandbox.globals, sandbox.helpers, sandbox.misuse
 local newHandle, objectTypes, spend = sandbox.java.handle, sandbox.objectTypes, sandbox.spend
@@ -9,10 +9,10 @@ local pin, spendOnNext, spendOnPass = sandbox.pin, sandbox.spendOnNext, sandbox.
 local error, getmetatable, next, rawget, rawset, setmetatable, type =
   error, debug.getmetatable, next, rawget, rawset, setmetatable, type
 
-local LONGEST_CHAIN = 100 -- of metatables, as in Lua
+local LONGEST_CHAIN = 100 -- the maximum length of a chain of metatables, as in Lua
 
 local handles, objects, count = {}, {}, 0
-helpers.HANDLES = {} -- Compiled scripts keep this one, so it only refers to those of the script that runs.
+helpers.HANDLES = {} -- Compiled scripts retain this table, so it only refers to the handles of the running script.
 
 function sandbox.forgetKeys()
   if count > 0 then
@@ -21,7 +21,7 @@ function sandbox.forgetKeys()
   end
 end
 
--- What is stored for a key.
+-- Returns the value that is stored for a key: a handle for an object, and otherwise the key itself.
 local function stored(key)
   if not objectTypes[type(key)] then
     return key
@@ -37,13 +37,13 @@ local function stored(key)
   return handles[key]
 end
 
--- The key for what is stored.
+-- Returns the original key for a stored key, which may be a handle.
 local function original(key)
   return objects[key] or key
 end
 sandbox.stored, sandbox.original = stored, original
 
--- Follows metatables as Lua does. Returns the value at which that ends, and the function to call for it if there is one.
+-- Follows a chain of metatables as Lua does. Returns the last value of the chain, and the metamethod to call for it, if any.
 local function follow(value, handle, event, operation)
   for _ = 1, LONGEST_CHAIN do
     local isTable, meta = type(value) == "table", getmetatable(value)
@@ -73,7 +73,7 @@ for kind in next, objectTypes do
   helpers.KEY_TYPES[kind] = true
 end
 
--- A key of one of these types is about to be stored. Returns whether that is done.
+-- Called before a key of one of the KEY_TYPES is stored. Returns whether this function has done the store itself.
 function helpers.SET(value, key, member)
   if type(key) == "string" then
     if getmetatable(value) then
@@ -123,8 +123,8 @@ function globals.pairs(table)
   return scriptsNext, table, nil
 end
 
--- A loop begins. Returns the function that it calls: Lua's own next where that will do, as it takes a fraction of the steps. No
--- script can get it from there.
+-- Called when a loop begins. Returns the loop's iterator: Lua's own next where that is safe, as it takes far fewer steps.
+-- No script can obtain that function from the loop's hidden variable.
 function helpers.ITERATOR(iterator, table, key)
   if iterator == scriptsNext and key == nil and count == 0 and not behind[table] then
     spendOnPass(table)

@@ -1,23 +1,23 @@
--- Counts a script's steps, and stops it.
+-- Counts a script's steps, and stops the script when it exceeds a limit.
 local sandbox = ...
 local java = sandbox.java
 local create, resume, sethook, find = coroutine.create, coroutine.resume, debug.sethook, string.find
 local error, select, type = error, select, type
 
-local STEPS = 10000 -- between two looks at the limits
-local FIRST = 1000 -- steps of a coroutine until the first look, which are paid in advance
-local LATE = 20 * STEPS -- spent at once, after which a look does not wait for its turn
-local COLLECTION = 1000000 -- steps until the first look at what a script keeps; later ones are farther apart
-local BYTES = 50 -- as many count as a step
-local VALUE = 4 -- steps for one of many values: only they bound the room that nil takes
-local DEEPEST = 4 -- coroutines in each other: each takes some of the thread's stack
+local STEPS = 10000 -- steps between two checks of the limits
+local FIRST = 1000 -- steps of a coroutine until the first check, which are charged in advance
+local LATE = 20 * STEPS -- a charge of this many steps triggers a check at once
+local COLLECTION = 1000000 -- steps until the first check of a script's retained memory; later checks are farther apart
+local BYTES = 50 -- bytes that count as one step
+local VALUE = 4 -- steps for each value in a list of values; only this charge bounds the memory of slots that hold nil
+local DEEPEST = 4 -- maximum nesting of coroutines, as each takes some of the thread's stack
 
 local limits = {}
 sandbox.limits = limits
 
 local steps, due, collection, reason
-local weight, extra -- how many more each step counts as, because of keys with the same hash; and the sum of these
-local threads, depth -- the main one and the coroutines in it that have not yielded
+local weight, extra -- the surcharge on each step for table keys with the same hash; and the total surcharge so far
+local threads, depth -- the main thread and the nested coroutines that have not yielded
 
 local function stop()
   error(reason, 0)
@@ -25,14 +25,14 @@ end
 
 local function finally(why)
   reason = why
-  sethook(stop, "", 1) -- so that it can't catch this
+  sethook(stop, "", 1) -- raise the error at every step, so that the script cannot catch it
   stop()
 end
 limits.finally = finally
 
 local function look()
   if reason then
-    finally(reason) -- It has been stopped in a coroutine.
+    finally(reason) -- The script was stopped inside a coroutine.
   end
   steps = steps + STEPS
   due = steps + LATE
@@ -50,7 +50,7 @@ local function look()
     steps = steps + emptied
     weight = sandbox.collisions.weigh(threads, all + colliding)
   end
-  sethook(look, "", STEPS) -- Lua has counted the steps of this too.
+  sethook(look, "", STEPS) -- Restart the count, as Lua has counted the steps of this hook too.
 end
 
 function sandbox.lookNow()
@@ -65,7 +65,7 @@ function limits.begin()
   sethook(look, "", STEPS)
 end
 
--- For what takes much time or memory in one of Lua's steps.
+-- Charges extra steps for an operation that takes much time or memory in one Lua instruction.
 local function spend(more)
   steps = steps + more
   if steps >= java.most then
@@ -76,32 +76,32 @@ local function spend(more)
 end
 limits.spend = spend
 
--- The most that the script can still spend.
+-- Returns the number of steps that the script has left.
 function limits.left()
   return java.most - steps
 end
 
--- Counts what reading a long string takes.
+-- Charges for reading a long string.
 function limits.spendOnText(text)
   if type(text) == "string" and #text > BYTES then
     spend(#text / 4)
   end
 end
 
--- The same for a comparison, which ends with the shorter one.
+-- Charges for comparing two strings, which ends with the shorter string.
 function limits.spendOnShorter(one, other)
   if type(one) == "string" and type(other) == "string" then
     limits.spendOnText(#one < #other and one or other)
   end
 end
 
--- Counts values, and passes them on.
+-- Charges for a list of values, and returns the values.
 function limits.spendOn(...)
   spend(VALUE * select("#", ...))
   return ...
 end
 
--- An error that the script goes on after. Its text may be long; and on a full stack it may be the look itself that has failed.
+-- Charges for an error that the script has caught. Its text may be long, and on a full stack the limit check itself may have failed.
 function limits.caught(problem)
   if type(problem) == "string" then
     local isOverflow = problem == "error in error handling" or find(problem, "stack overflow", -14, true)
@@ -131,11 +131,11 @@ end
 
 function limits.resume(other, ...)
   if type(other) ~= "thread" then
-    return resume(other) -- which complains
+    return resume(other) -- raises Lua's own error
   elseif depth == DEEPEST then
     return false, "C stack overflow"
   end
-  local _ = {...} -- They stay on the stack, so they count as kept.
+  local _ = {...} -- Keep the arguments on the stack, so that they count as retained memory.
   depth = depth + 1
   threads[depth] = other
   return resumed(depth - 1, resume(other, ...))

@@ -1,12 +1,12 @@
--- Functions of math, and the operators ^ and %, with the same bits on every processor.
+-- The math functions and the operators ^ and %, with bit-identical results on every processor.
 local sandbox = ...
 local java, maths, misuse, spend = sandbox.java, sandbox.behind[sandbox.globals.math], sandbox.misuse, sandbox.spend
 local spendOnText = sandbox.limits.spendOnText
 local floor, ldexp, select, tonumber, type = math.floor, math.ldexp, select, tonumber, type
 
-local POWER = 100 -- steps
+local POWER = 100 -- the steps charged for a power
 
--- Checks that so many arguments are numbers, or strings that Lua takes for some.
+-- Checks that the given number of arguments are numbers, or strings that Lua converts to numbers.
 local function checkNumbers(name, count, ...)
   local values = {...}
   for i = 1, count do
@@ -21,7 +21,7 @@ local function checkNumbers(name, count, ...)
 end
 sandbox.checkNumbers = checkNumbers
 
--- Java does those whose last bit is open, and Lua the others. This checks the arguments.
+-- Java computes the functions whose last bit is platform-dependent, and Lua the others. These wrappers check the arguments.
 for _, name in ipairs({
   "abs", "acos", "asin", "atan", "ceil", "cos", "cosh", "deg", "exp", "floor", "frexp", "log", "log10", "modf", "rad", "sin", "sinh",
   "sqrt", "tan", "tanh",
@@ -59,7 +59,7 @@ for _, name in ipairs({"max", "min"}) do
   end
 end
 
--- The operators return nothing for what is not a number: then Lua calls a metamethod or complains.
+-- The operators return nothing for an operand that is not a number; Lua then calls a metamethod or raises an error.
 function sandbox.helpers.POWER(base, exponent)
   if tonumber(base) and tonumber(exponent) then
     spend(POWER)
@@ -67,7 +67,7 @@ function sandbox.helpers.POWER(base, exponent)
   end
 end
 
--- Lua's own formula. On ARM, Lua does not round the product.
+-- Lua's own formula, one operation at a time, because on ARM Lua does not round the product.
 function sandbox.helpers.REMAINDER(dividend, divisor)
   dividend, divisor = tonumber(dividend), tonumber(divisor)
   return dividend and divisor and dividend - floor(dividend / divisor) * divisor

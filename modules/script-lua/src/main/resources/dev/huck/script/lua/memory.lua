@@ -1,17 +1,17 @@
--- When Lua's collector runs, and how much a script may keep.
+-- Controls when Lua's garbage collector runs, and limits the memory that a script retains.
 --
--- A script can tell when the collector has run: it empties weak tables, and a key that is removed and set again gets another
--- place in its table, so that pairs and cjson.encode have another order. Left to itself it would run at other moments on each
--- node. So it is stopped, and is called between scripts, and in a script after the same number of steps everywhere.
+-- A script can observe a collection: weak tables are emptied, and a key that is removed and set again moves in its table, so
+-- that pairs and cjson.encode see another order. An automatic collector would run at different moments on each node. So the
+-- collector is stopped, and is run between scripts, and within a script after the same number of steps on every node.
 local sandbox = ...
 local collectgarbage = collectgarbage
 
-local KB = 1024 -- Lua counts in these
-local MOST = 256 * 1024 * KB -- bytes that a script may keep
-local SLACK = 2 * 1024 * KB -- bytes of garbage that earlier scripts may leave, and as many as are in use
+local KB = 1024 -- Lua reports memory in kilobytes
+local MOST = 256 * 1024 * KB -- the maximum bytes that a script may retain
+local SLACK = 2 * 1024 * KB -- bytes of garbage that earlier scripts may leave, in addition to as many bytes as are in use
 
-local left = 0 -- bytes, after the last collection
-local isStale = true -- whether that was in a script, whose values are garbage now
+local left = 0 -- the bytes in use after the last collection
+local isStale = true -- whether the last collection ran inside a script, whose values have since become garbage
 
 local function used()
   return collectgarbage("count") * KB
@@ -19,7 +19,7 @@ end
 
 local function collect()
   collectgarbage("collect")
-  collectgarbage("stop") -- Each collection starts it again.
+  collectgarbage("stop") -- Each collection restarts the automatic collector.
   left = used()
 end
 
@@ -27,16 +27,16 @@ local function endless()
   return 1 + endless()
 end
 
--- How deep calls may nest depends on the size of Lua's array of calls, which overflows and collections change. An overflow
--- always leaves the same size.
+-- The maximum call depth depends on the size of Lua's array of call frames, which overflows and collections change. This
+-- forces an overflow, which always leaves the same size.
 local function settleCalls()
   pcall(endless)
   left = used()
 end
 
--- Before a script is compiled or run.
+-- Brings Lua's memory into a defined state before a script is compiled or run.
 function sandbox.tidy()
-  pcall(error) -- An overflow that was caught in the last call that fits leaves that array doubled, until another error is caught.
+  pcall(error) -- An overflow caught in the deepest possible call leaves the frame array doubled until another error is caught.
   if used() > 2 * left + SLACK or isStale then
     collect()
     settleCalls()
@@ -44,7 +44,7 @@ function sandbox.tidy()
   end
 end
 
--- Lua's own figure differs between nodes; this one does not, and is never the larger one.
+-- Measures retained memory by a walk. Unlike Lua's own count, the result is the same on all nodes, and it is never larger.
 local function keepsTooMuch(threads)
   local seen = {}
   return sandbox.walk(threads, function(text)
@@ -56,10 +56,10 @@ local function keepsTooMuch(threads)
   end, MOST) > MOST
 end
 
--- In a script. Returns whether it may go on, and the steps for weak tables. Not every node counts, so the script's thread
--- must do the same either way.
+-- Runs a collection inside a script. Returns whether the script may continue, and the steps to charge for weak tables. Not
+-- every node needs to measure the memory, so the script's thread must execute the same instructions either way.
 function sandbox.collect(threads)
-  isStale = true -- First, as any call may overflow the stack.
+  isStale = true -- Set this first, because any call may overflow the stack.
   local sizes = sandbox.aside(sandbox.weakSizes)
   collect()
   local steps = sandbox.aside(sandbox.emptied, sizes) or 0

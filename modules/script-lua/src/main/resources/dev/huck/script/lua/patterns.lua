@@ -1,4 +1,4 @@
--- Searching and replacing. Java tries each search first, and its work counts as steps.
+-- Searching and replacing in strings. Java runs each search first to measure its work, which is charged as steps.
 local sandbox = ...
 local built, complain, need, spend, strings, tables =
   sandbox.built, sandbox.complain, sandbox.need, sandbox.spend, sandbox.strings, sandbox.tables
@@ -10,7 +10,7 @@ local modf, search, tostring, type, unpack = math.modf, sandbox.java.search, tos
 local ALL = 2 ^ 31 - 1
 local isText = {string = true, number = true}
 
--- A place that Java and C read alike. What is not a number is left for Lua to complain about.
+-- Returns a position that Java and C read alike. A value that is not a number is left for Lua to reject.
 local function whole(value)
   local number = long(value)
   if type(number) ~= "number" then
@@ -19,8 +19,8 @@ local function whole(value)
   return number > ALL and ALL or number < -ALL and -ALL or (modf(number))
 end
 
--- Returns the number of matches, or nothing if Lua will refuse the arguments. The last says whether Lua will make all captures
--- strings in one step.
+-- Returns the number of matches, or nothing if Lua will reject the arguments. The last parameter says whether Lua will create
+-- the strings of all captures in one step.
 local function try(text, pattern, from, most, isPlain, captures)
   if isText[type(text)] and isText[type(pattern)] and type(from) == "number" and type(most) == "number" then
     local steps, matches = search(text, pattern, from, most, isPlain, sandbox.limits.left(), captures)
@@ -29,7 +29,7 @@ local function try(text, pattern, from, most, isPlain, captures)
   end
 end
 
--- Lua follows a pattern by recursion, which must not take all of the thread's stack.
+-- Lua matches a pattern recursively, which must not exhaust the thread's stack.
 local function check(pattern)
   if type(pattern) == "string" and #pattern > 500 then
     complain("malformed pattern (longer than 500 characters)")
@@ -40,7 +40,7 @@ function strings.find(text, pattern, from, isPlain)
   text, pattern = asText(text), asText(pattern)
   if not isPlain then
     sandbox.limits.spendOnText(pattern)
-    -- Lua decides so, by what comes before a zero byte.
+    -- Lua treats a pattern as plain text if it has no special character before the first zero byte.
     isPlain = type(pattern) == "string" and not find(pattern, "^[^%z]-[$%%(*+.?[^-]")
   end
   if not isPlain then
@@ -59,11 +59,11 @@ function strings.match(text, pattern, from)
   return match(text, pattern, from)
 end
 
--- All matches are paid in advance.
+-- All matches are charged in advance.
 function strings.gmatch(text, pattern)
   text, pattern = asText(text), asText(pattern)
   check(pattern)
-  try(text, type(pattern) == "string" and byte(pattern) == 94 and "%" .. pattern or pattern, 1, ALL) -- Here ^ is no anchor.
+  try(text, type(pattern) == "string" and byte(pattern) == 94 and "%" .. pattern or pattern, 1, ALL) -- In gmatch, ^ is not an anchor.
   local nextMatch = gmatch(text, pattern)
   local function iterator()
     return captured(nextMatch())
@@ -73,7 +73,7 @@ function strings.gmatch(text, pattern)
 end
 strings.gfind = strings.gmatch
 
--- Calls the replacement from here: from within Lua's own function, each call in a call would take 8 KB of the thread's stack.
+-- Calls the replacement function from Lua code, because through Lua's own gsub each nested call would take 8 KB of the thread's stack.
 local function replace(text, pattern, replacement, most)
   local parts, used, at, from, replaced = {}, 0, 1, 1, 0
   local anchored = byte(pattern) == 94

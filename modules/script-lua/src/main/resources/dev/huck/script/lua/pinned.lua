@@ -1,8 +1,8 @@
--- Strings that stay until the script ends, because a table may still have their addresses.
+-- Keeps strings alive until the script ends, because a table may still hold their addresses.
 --
--- An entry whose value is nil keeps its key's address when the collector frees the key, and next compares with that. Whether a later
--- string gets the same address differs between nodes. So no such key is freed. An entry gets that way when nil is stored, and in a
--- table with a metatable: it may be weak, and Lua makes an entry before it calls __newindex.
+-- An entry whose value is nil keeps its key's address after the key is freed, and next compares with that address. Whether a later
+-- string reuses the address differs between nodes, so no such key is freed. Such entries arise when nil is stored, and in any
+-- table with a metatable: the table may be weak, and Lua creates an entry before it calls __newindex.
 local sandbox = ...
 local next, type = next, type
 
@@ -18,7 +18,7 @@ function sandbox.pinned()
   return pinned
 end
 
--- Takes any key.
+-- Pins a key if it is a string.
 local function pin(key)
   if type(key) == "string" then
     pinned[key] = true
@@ -26,7 +26,7 @@ local function pin(key)
 end
 sandbox.pin = pin
 
--- A table is about to get a metatable.
+-- Pins the keys of a table that is about to get a metatable.
 function sandbox.pinKeys(table)
   sandbox.spendOnPass(table)
   for key in next, table do
@@ -34,7 +34,7 @@ function sandbox.pinKeys(table)
   end
 end
 
--- Literals are stored as keys without asking the sandbox, so their function stays instead.
+-- Literals are stored as keys without a call to the sandbox, so the function that contains them is pinned instead.
 function sandbox.pinLiterals(body)
   pinned[body] = true
   return body

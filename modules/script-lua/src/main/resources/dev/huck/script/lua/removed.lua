@@ -1,23 +1,23 @@
--- Entries that a script has removed. Their room stays in the table, and next passes over any amount of it in one step. Lua does not
--- tell how much there is, so each nil that is stored counts as such an entry. The steps that this takes also bound that room.
+-- Charges for removed table entries. Their slots stay in the table, and next skips any number of them in one step. Lua does not
+-- report how many there are, so each stored nil counts as a removed entry. The steps charged for it also bound that memory.
 --
--- Lua reclaims the room by rebuilding the table, in one step and with no more room than needed. So if keys come and go in a table
--- whose size is a power of two, or just below, it rebuilds the table for nearly every new key. It also goes through all of a list
--- for the sake of a few other keys. After a rebuild next no longer knows a removed key, which is tried now and then. A new key
--- that has taken its place looks the same.
+-- Lua reclaims the slots by rehashing the table, in one step and to the smallest size that fits. So if keys come and go in a table
+-- whose size is at or just below a power of two, Lua rehashes for nearly every new key. A rehash also traverses the whole array
+-- part. To detect a rehash, the sandbox periodically checks whether next still knows a removed key. A new key that has reused
+-- the removed key's slot is mistaken for a rehash.
 local sandbox = ...
 local behind, helpers, pin, spend = sandbox.behind, sandbox.helpers, sandbox.pin, sandbox.spend
 local getmetatable, next, pcall, rawget, setmetatable, type = debug.getmetatable, next, pcall, rawget, setmetatable, type
 
-local ENTRIES = 64 -- as many count as a step
-local FIRST = 16 -- removals between two looks for a rebuild; one more after each look that finds none
-local REBUILT = 10 -- steps for each entry of a table that was rebuilt. Most rebuilds are not seen, so this stands for them too
-local EMPTIED = 12 -- steps for an entry that the collector has removed: as for other room that holds nil
+local ENTRIES = 64 -- removed entries that count as one step
+local FIRST = 16 -- removals between two checks for a rehash; one more after each check that finds none
+local REBUILT = 10 -- steps for each entry of a rehashed table; most rehashes go undetected, so this covers those too
+local EMPTIED = 12 -- steps for an entry that the collector has removed, as for other slots that hold nil
 local WEAK = {__mode = "k"}
 
-local removed -- how many, for each table
-local reached -- the key that next has last returned, for each of these tables
-local looks -- the next one for each table: when it is due, how long after the last, and the key that it will try
+local removed -- the number of removed entries, by table
+local reached -- the key that next has returned last, for each table with removed entries
+local looks -- the next rehash check for each table: when it is due, the gap since the last check, and the key to test
 local withMetatable -- tables that are weak, or may become so
 local isUsed = true
 
@@ -28,7 +28,7 @@ function sandbox.forgetRemoved()
   end
 end
 
--- Whether a table has at least two entries besides its list. A single one can be replaced without a rebuild.
+-- Whether a table has at least two entries outside its array part. A single entry can be replaced without a rehash.
 local function hasOthers(table)
   local first = next(table, #table > 0 and #table or nil)
   return first ~= nil and next(table, first) ~= nil
@@ -42,7 +42,7 @@ local function size(table)
   return entries
 end
 
--- Counting its entries takes steps itself, which is enough for those of its list.
+-- Charges for a rehash. Counting the entries takes steps itself, which covers the entries of the array part.
 local function spendOnRebuild(table)
   local entries = size(table)
   if entries > #table then
@@ -50,7 +50,7 @@ local function spendOnRebuild(table)
   end
 end
 
--- Takes two removals in a row: notes the key of the first, and tries it at the second.
+-- Detects a rehash over two consecutive removals: records the key of the first, and tests that key at the second.
 local function lookForRebuild(table, key, count)
   local look = looks[table] or {due = FIRST, gap = FIRST}
   looks[table] = look
@@ -67,24 +67,24 @@ local function lookForRebuild(table, key, count)
   look.due, look.key = count + look.gap, nil
 end
 
--- A value is about to be stored in a table.
+-- Called before a value is stored in a table.
 function helpers.STORED(table, key, value)
   if value == nil and type(table) == "table" then
     pin(key)
     local count, look = (removed[table] or 0) + 1, looks[table]
     removed[table], isUsed = count, true
-    if count >= (look and look.due or FIRST) and not behind[table] then -- A face has what earlier scripts tried to store.
+    if count >= (look and look.due or FIRST) and not behind[table] then -- A proxy has slots that earlier scripts tried to fill.
       lookForRebuild(table, key, count)
     end
   end
 end
 
--- A table is about to get a metatable.
+-- Called before a table gets a metatable.
 function sandbox.mayBecomeWeak(table)
   withMetatable[table], isUsed = true, true
 end
 
--- Returns the number of entries of each weak table. To be called aside, before a collection.
+-- Returns the number of entries of each weak table. Must be called through sandbox.aside, before a collection.
 function sandbox.weakSizes()
   local sizes = setmetatable({}, WEAK)
   for table in next, withMetatable do
@@ -94,7 +94,7 @@ function sandbox.weakSizes()
   return sizes
 end
 
--- Returns the steps for what has been removed from them since. To be called aside, after the collection.
+-- Returns the steps for the entries that the collector has removed from weak tables. Must be called through sandbox.aside.
 function sandbox.emptied(sizes)
   local sum = 0
   for table, before in next, sizes do
@@ -106,7 +106,7 @@ function sandbox.emptied(sizes)
   return EMPTIED * sum
 end
 
--- Counts one pass through a table.
+-- Charges for one iteration over a table.
 local function spendOnPass(table)
   if removed[table] then
     spend(removed[table] / ENTRIES)
@@ -114,7 +114,7 @@ local function spendOnPass(table)
 end
 sandbox.spendOnPass = spendOnPass
 
--- Counts a call of next as a whole pass, unless it continues one, or has only found the first element of a list.
+-- Charges a call of next as a whole iteration, unless it continues an iteration or has only found the first array element.
 function sandbox.spendOnNext(table, key, following)
   if removed[table] and (key ~= nil or following ~= 1) then
     if key == nil or key ~= reached[table] then

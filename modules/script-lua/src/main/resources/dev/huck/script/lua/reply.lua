@@ -1,11 +1,11 @@
--- Goes through what a script returns before Java does, while its steps still count. A small table can stand for an endless reply,
--- if it has the same table or string in it again and again.
+-- Traverses a script's return value before Java does, while steps are still counted. A small table can expand to an endless
+-- reply if it contains the same table or string many times.
 local sandbox = ...
 local finally, original, spendOnPass = sandbox.limits.finally, sandbox.original, sandbox.spendOnPass
 local excess, next, type = sandbox.java.excess, next, type
 
-local SHORT, LONGEST = 1024 * 1024, 512 * 1024 * 1024 -- bytes of all its strings, as in Calls.java
-local DEEPEST = 1000 -- as in ScriptReply.java
+local SHORT, LONGEST = 1024 * 1024, 512 * 1024 * 1024 -- total bytes of a reply's strings, as in JavaCallbacks.java
+local DEEPEST = 1000 -- as in LuaToReplyConverter.java
 local SHOWN = {err = true, ok = true, big_number = true, verbatim_string = true, string = true}
 
 local bytes
@@ -40,7 +40,7 @@ local function visit(value, depth)
   end
 end
 
--- Takes what xpcall returns, and passes it on.
+-- Checks the results of xpcall against the reply limits, and returns them.
 function sandbox.checkReply(ok, value)
   if ok then
     bytes = 0

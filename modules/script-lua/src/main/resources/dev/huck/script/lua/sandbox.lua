@@ -1,5 +1,5 @@
--- What scripts see. Everything here belongs to all scripts, so they can't change it: they get a face of each table, which is
--- empty itself and refers to what is behind it.
+-- The globals that scripts see. All scripts share them and must not change them, so scripts get a "face" of each table:
+-- an empty, read-only proxy that refers to the real table "behind" it.
 local sandbox = ...
 local java, limits = sandbox.java, sandbox.limits
 local error, getmetatable, next, pcall, rawget, rawset, select, setfenv, setmetatable, tostring, type, xpcall =
@@ -11,34 +11,34 @@ local byte, dump, format, match, sub = string.byte, string.dump, string.format, 
 local finally, spend, spendOn, spendOnText = limits.finally, limits.spend, limits.spendOn, limits.spendOnText
 local note = sandbox.collisions.made
 
--- C's functions depend on the place where the node runs; a script must not.
+-- C's functions depend on the node's locale, but a script's result must not.
 os.setlocale("C")
 
-local LONG = java.long -- bytes of a string of which Lua hashes only some
-local LONGEST = 32 * 1024 * 1024 -- bytes of a string
-local TOGETHER = 16 * LONGEST -- of all long strings that a script makes
-local PIECE = 8192 -- bytes that Lua's string functions write at once
-local LINE = 1000 -- steps for a line of the log, and one more for each byte
-local JOINING = 40 -- steps for "..": nothing else makes strings so cheaply, and each slows down every later collection
+local LONG = java.long -- Lua hashes only some bytes of a string of at least this length
+local LONGEST = 32 * 1024 * 1024 -- the maximum bytes of one string
+local TOGETHER = 16 * LONGEST -- the maximum total bytes of the long strings that a script creates
+local PIECE = 8192 -- the buffer size of Lua's string functions, in bytes
+local LINE = 1000 -- steps for logging a line, plus one step for each byte
+local JOINING = 40 -- steps for "..", the cheapest way to create strings, each of which slows down every later collection
 
-local NAN = "-nan" -- as 0/0 is written on x86-64
+local NAN = "-nan" -- the text of 0/0 on x86-64
 
 local behind = {}
 local objectTypes = {table = true, ["function"] = true, thread = true, userdata = true}
--- What compiled scripts use: see Instructions.java.
+-- The helpers that instrumented scripts call: see FunctionInstrumenter.java.
 local helpers = {
   TYPE = type, METATABLE = debug.getmetatable, SPEND = spend, SPEND_ON = spendOn,
   READ = spendOnText, COMPARED = limits.spendOnShorter, NAN = NAN,
 }
 
--- Where the script has called something of the sandbox, as the start of a message. Empty if pcall has called it.
+-- Returns the script line that has called into the sandbox, as the prefix of an error message; empty if pcall was the caller.
 local function caller(thread)
   thread = thread or running() or java.main
   for level = 0, math.huge do
     local place = getinfo(thread, level, "Slf")
     if not place or place.func == xpcall then
       return ""
-    elseif byte(place.source) == 64 then -- @
+    elseif byte(place.source) == 64 then -- the chunk name starts with @
       return place.short_src .. ":" .. place.currentline .. ": "
     end
   end
@@ -52,8 +52,8 @@ local function misuse(argument, name, problem)
   complain(format("bad argument #%d to '%s' (%s)", argument, name, problem))
 end
 
--- What x86-64 makes of an argument that C wants as a long, in a form that all processors read alike. What is not a number is left
--- for Lua to complain about.
+-- Converts an argument to a C long as x86-64 does, in a form that all processors read alike. A value that is not a number is
+-- returned unchanged, so that Lua raises its own error.
 local function long(value)
   local number = value
   if type(value) ~= "number" then
@@ -63,7 +63,7 @@ local function long(value)
   return number and (number >= -2 ^ 63 and number < 2 ^ 63 and number or -2 ^ 63) or value
 end
 
--- The same for an int, which has the lower half of the bits.
+-- Converts an argument to a C int, which keeps the lower 32 bits.
 local function int(value)
   value = long(value)
   if type(value) ~= "number" then
@@ -73,7 +73,7 @@ local function int(value)
   return value < 2 ^ 31 and value or value - 2 ^ 32
 end
 
--- An argument that C wants as a string.
+-- Prepares an argument that C reads as a string, so that NaN has the same text on every processor.
 local function asText(value)
   return value ~= value and NAN or value
 end
@@ -100,7 +100,7 @@ globals._G = environment
 
 globals._VERSION, globals.rawequal, globals.type = _VERSION, rawequal, type
 
--- Redis shows scripts the metatable of their globals, read-only. The real one would lead to what is behind the face.
+-- Redis shows scripts a read-only metatable of their globals. The real metatable would expose the table behind the proxy.
 local shownMeta = face({})
 
 function globals.getmetatable(value)
@@ -137,7 +137,7 @@ function globals.tostring(...)
   if given == 0 then
     misuse(1, "tostring", "value expected")
   elseif given > 1 then
-    return globals.tostring(value) -- The others must not stay on the stack, where nothing counts them.
+    return globals.tostring(value) -- Drop the extra arguments, because no memory check would count them on the stack.
   end
   local kind = type(value)
   if kind == "number" and value ~= value then
@@ -145,7 +145,7 @@ function globals.tostring(...)
   elseif value == java.null then
     return "userdata: (nil)"
   elseif objectTypes[kind] then
-    local meta = helpers.METATABLE(value) -- the real one, whatever __metatable says
+    local meta = helpers.METATABLE(value) -- the real metatable, ignoring __metatable
     if not (meta and rawget(meta, "__tostring")) then
       return kind .. ": 0x000000000000"
     end
@@ -153,13 +153,13 @@ function globals.tostring(...)
   return tostring(value)
 end
 
--- Errors of Lua's own functions name the place in here that has called them.
+-- Errors of Lua's own functions name the sandbox line that called them. Replaces that location by the script's line.
 local function relocated(problem, thread)
   local text = type(problem) == "string" and match(problem, "^sandbox:%d+: (.*)")
   return text and caller(thread) .. text or problem
 end
 
--- Errors of commands are tables; who catches one gets its text.
+-- Errors of commands are tables, but a script that catches such an error gets its text.
 local function caught(ok, ...)
   if not ok then
     local problem = ...
@@ -178,10 +178,10 @@ function globals.pcall(...)
   end
   local arguments = {select(2, ...)}
   return caught(xpcall(function()
-    return select(1, body)(unpack(arguments, 1, count - 1)) -- So that errors have no name for it.
+    return select(1, body)(unpack(arguments, 1, count - 1)) -- Call through select, so that error messages have no name for the function.
   end, relocated))
 end
--- The handler is called afterwards: while Lua handles an error that a hook has thrown, it counts no steps.
+-- Calls the error handler after unwinding, because Lua counts no steps while it handles an error that a hook has raised.
 local function handled(handle, ok, ...)
   if ok then
     return true, ...
@@ -193,7 +193,7 @@ function globals.xpcall(body, handle)
   return handled(handle, xpcall(body, relocated))
 end
 
--- Gives a compiled script its surroundings.
+-- Gives a compiled script its environment and its helper upvalues.
 function sandbox.adopt(script, surroundings)
   for number = 1, getinfo(script, "u").nups do
     setupvalue(script, number, helpers[getupvalue(script, number)])
@@ -205,10 +205,10 @@ function globals.loadstring(source, name)
   source = asText(source)
   name = asText(name) or source
   if type(name) == "string" and #name > 1000 then
-    name = sub(name, 1, 500) .. sub(name, -500) -- Errors show one of its ends, but each would read all of it.
+    name = sub(name, 1, 500) .. sub(name, -500) -- Errors show only one end of the name, but each would read all of it.
   end
   if type(source) ~= "string" then
-    return loadstring(source, name) -- a number, which is no statement, or an error
+    return loadstring(source, name) -- the source is a number or has a wrong type, so Lua reports an error
   elseif byte(source) == 27 then
     return nil, "compiled code is not accepted"
   end
@@ -221,7 +221,7 @@ function globals.loadstring(source, name)
   if not loaded then
     return nil, problem
   end
-  spend(#loaded / 4) -- Nothing else counts the memory of code.
+  spend(#loaded / 4) -- No other check counts the memory of compiled code.
   return sandbox.pinLiterals(sandbox.adopt(loadstring(loaded)))
 end
 
@@ -237,7 +237,7 @@ function globals.load(read, name)
   return globals.loadstring(globals.table.concat(parts), name or "=(load)")
 end
 
--- What the collector has to say differs between nodes.
+-- The collector's statistics differ between nodes, so scripts get a constant.
 function globals.gcinfo()
   return 100
 end
@@ -366,7 +366,7 @@ function redis.setresp(...)
   java.setresp(version)
 end
 
--- All nodes run every script, so there is nothing to choose.
+-- All nodes run every script, so the replication mode has no effect.
 function redis.set_repl(...)
   local flags = ...
   if select("#", ...) ~= 1 then
@@ -383,7 +383,7 @@ function redis.breakpoint()
 end
 function redis.debug() end
 
--- Adds where in the script an error happened.
+-- Adds the script's location to an error.
 local function explain(problem)
   problem = relocated(problem)
   if type(problem) ~= "table" then
@@ -400,10 +400,10 @@ local function explain(problem)
   return {err = problem.err, place = place and place.source .. ":" .. place.currentline}
 end
 
-local made -- bytes of long strings
+local made -- the total bytes of the long strings that the script has created
 
 local function begin(keys, arguments)
-  -- Never nil: a key that is removed and set again could get another place in the order of the globals.
+  -- Never store nil: a key that is removed and set again could move in the iteration order of the globals.
   globals.KEYS, globals.ARGV, made = keys or false, arguments or false, 0
   sandbox.forgetKeys()
   sandbox.forgetPinned()
@@ -411,14 +411,14 @@ local function begin(keys, arguments)
   limits.begin()
 end
 
--- Refuses a string before it is made.
+-- Refuses a string that would be too long, before it is created.
 local function need(length)
   if length > LONGEST then
     complain("a string of more than " .. LONGEST .. " bytes")
   end
 end
 
--- Counts a new string: what long ones take together, and what Lua does to find it among them.
+-- Charges for a new string: adds a long string to the total size, and counts its hash collisions.
 local function count(text)
   local length = #text
   if length > 1000 then
@@ -431,7 +431,7 @@ local function count(text)
   return length < LONG and text or note(text)
 end
 
--- The same for one that Lua has put together from pieces. That leaves several times as much garbage, so the collector must come sooner.
+-- Charges for a string that Lua has joined from pieces. That leaves several times as much garbage, so the collector must run sooner.
 local function built(text)
   if #text > PIECE then
     spend(#text / 16)
@@ -462,10 +462,10 @@ function coroutines.wrap(body)
   return wrapper
 end
 
--- What a script has done to the options of libraries, so that others find them as they were.
+-- The library options that the script has changed, which are restored for the next script.
 local changes = {}
 
--- After a script, once its steps are not counted any more.
+-- Resets the sandbox after a script, once its steps are no longer counted.
 local function clean()
   if next(changes) then
     for options, before in next, changes do
@@ -477,14 +477,14 @@ local function clean()
   end
 end
 
--- Does not get there after a limit was met: then each step is an error until Java calls sethook.
+-- Ends a script. Not reached after a limit was exceeded, because then each step raises an error until Java calls sethook.
 local function finish(...)
   sethook()
   clean()
   return ...
 end
 
--- For Java and the other parts.
+-- Export these values to Java and to the other files of the sandbox.
 for name, value in next, {
   null = java.null, complain = complain, misuse = misuse, problem = problem, globals = globals, sethook = sethook, redis = redis,
   begin = begin, finish = finish, clean = clean, explain = explain, face = face, behind = behind, helpers = helpers,
@@ -503,7 +503,7 @@ function sandbox.add(name, library)
   globals[name] = face(library)
 end
 
--- The globals for functions, which have no KEYS and ARGV. To be called before any script has run.
+-- Returns the globals for library functions, which have no KEYS and ARGV. Must be called before any script has run.
 function sandbox.withoutKeys()
   local copy = setmetatable({}, getmetatable(globals))
   for name, value in next, globals do
@@ -513,9 +513,9 @@ function sandbox.withoutKeys()
   return copy
 end
 
--- Sets an option for this script alone. None is ever nil.
+-- Sets a library option for the current script only. No option is ever nil.
 function sandbox.change(options, name, value)
-  if objectTypes[type(value)] then -- Nothing would count what it keeps.
+  if objectTypes[type(value)] then -- No memory check would count the objects that an option retains.
     complain("an option can't be a " .. type(value))
   end
   local before = changes[options] or {}

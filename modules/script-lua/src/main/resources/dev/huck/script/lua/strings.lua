@@ -1,4 +1,4 @@
--- The functions for strings that have no pattern. Long results are counted, and odd numbers do what they do on x86-64.
+-- The string functions that take no pattern. Long results are charged, and numbers out of range behave as on x86-64.
 local sandbox = ...
 local strings, unsigned, spendOn, spendOnText = sandbox.strings, sandbox.java.unsigned, sandbox.limits.spendOn, sandbox.limits.spendOnText
 local asText, built, count, int, long, need = sandbox.asText, sandbox.built, sandbox.count, sandbox.int, sandbox.long, sandbox.need
@@ -46,7 +46,7 @@ function strings.sub(text, from, to)
   return #part < LONG and part or count(part)
 end
 
--- For the other parts, whose arguments are in order.
+-- string.sub for the other files of the sandbox, whose arguments are known to be valid.
 function sandbox.sub(text, from, to)
   local part = sub(text, from, to)
   return #part < LONG and part or count(part)
@@ -56,12 +56,12 @@ function strings.rep(text, times)
   text, times = asText(text), int(times)
   if type(times) == "number" and (type(text) == "string" or type(text) == "number") then
     need(#tostring(text) * times)
-    times = text == "" and 0 or times -- Lua would go through them all.
+    times = text == "" and 0 or times -- Lua would loop over all repetitions of the empty string.
   end
   return built(rep(text, times))
 end
 
--- A number that is negative or NaN, for a conversion without a sign. Its first digit is never 0.
+-- Formats a negative number or NaN for an unsigned conversion. The first digit of the result is never 0.
 local function wrapped(number, flags, width, precision, conversion)
   local digits, prefix = unsigned(number, BASES[conversion]), find(flags, "#", 1, true) and PREFIXES[conversion] or ""
   local least = tonumber(sub(precision, 2))
@@ -74,7 +74,7 @@ local function wrapped(number, flags, width, precision, conversion)
   return conversion == "X" and upper(text) or text
 end
 
--- Changes the values whose conversion C leaves open. Returns the pattern for them.
+-- Replaces the values whose conversion C leaves unspecified, and returns the matching format string.
 local function settle(pattern, values)
   local at = 0
   return (gsub(pattern, "%%([-+ #0]*)(%d?%d?)(%.?%d?%d?)(.?)", function(flags, width, precision, conversion)

@@ -1,4 +1,4 @@
--- C's structures as strings, as Redis has them: on a 64-bit system whose least significant byte comes first.
+-- Redis's struct library, which packs C structures into strings as on a little-endian 64-bit system.
 local sandbox = ...
 local complain, misuse, readFloat, writeFloat = sandbox.complain, sandbox.misuse, sandbox.readFloat, sandbox.writeFloat
 local spendOnText = sandbox.limits.spendOnText
@@ -22,7 +22,7 @@ local function digits(format, at, default)
   return tonumber(written), at + #written
 end
 
--- Calls a function with each option, its size and how many bytes come before it to align it.
+-- Calls a function with each format option, its size and the padding bytes that align it.
 local function options(name, format, each)
   local at, isBig, alignment = 1, false, 1
   local offset = 0
@@ -86,7 +86,7 @@ local function readInteger(bytes, isSigned, isBig)
     value = value * 256 + byte(bytes, i)
   end
   if isSigned and byte(bytes, last) >= 128 then
-    -- In halves: the whole is not exact.
+    -- Compute the two halves separately, because the whole value is not exact as a double.
     if last == 8 then
       local high, low = 0, 0
       for i = 4, 1, -1 do
@@ -159,7 +159,7 @@ function struct.unpack(format, text, position)
   spendOnText(position)
   local values, count = {}, 0
   local from = position - 1
-  -- Aligns by the place in the text, as packing does.
+  -- Align by the offset in the string, as packing does.
   local after = from + options("unpack", format, function(option, size, _, isBig, offset)
     local at = from + offset
     if option == "c" and size == 0 then

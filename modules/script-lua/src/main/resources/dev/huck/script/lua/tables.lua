@@ -1,4 +1,4 @@
--- The functions for tables. What Lua does in C for each element counts as steps.
+-- Lua's table functions, with the work that C does for each element charged as steps.
 local sandbox = ...
 local behind, globals, tables, limits = sandbox.behind, sandbox.globals, sandbox.tables, sandbox.limits
 local asText, built, complain, int, need = sandbox.asText, sandbox.built, sandbox.complain, sandbox.int, sandbox.need
@@ -6,9 +6,9 @@ local spend, spendOn, stored = limits.spend, limits.spendOn, sandbox.helpers.STO
 local concat, foreachi, insert, maxn, remove, sort = table.concat, table.foreachi, table.insert, table.maxn, table.remove, table.sort
 local error, getinfo, next, rawget, select, tostring, type, unpack = error, debug.getinfo, next, rawget, select, tostring, type, unpack
 
-local MOVES = 4 -- as many count as a step
+local MOVES = 4 -- moved elements that count as one step
 
--- The first and the last place of a part of a list. Nothing if Lua will refuse the arguments.
+-- Returns the first and last index of a range of a list; nothing if Lua will reject the arguments.
 local function range(list, from, to)
   if type(list) == "table" then
     from, to = from == nil and 1 or int(from), to == nil and #list or int(to)
@@ -34,7 +34,7 @@ function tables.concat(list, separator, from, to)
     else
       length = length - (separator and #tostring(separator) * (last - i) or 0)
       need(length)
-      spend(length / 4) -- Lua joins these before it complains.
+      spend(length / 4) -- Lua concatenates these elements before it raises the error.
       break
     end
   end
@@ -49,7 +49,7 @@ function tables.concat(list, separator, from, to)
   return built(concat(list, separator, first, last))
 end
 
--- Counts the elements that have to move, and returns the place.
+-- Charges for the elements that have to move, and returns the index.
 local function moving(list, place)
   place = int(place)
   if type(list) == "table" and type(place) == "number" and place < #list then
@@ -59,7 +59,7 @@ local function moving(list, place)
 end
 
 function tables.insert(list, ...)
-  if behind[list] then -- Lua's own does not ask a face.
+  if behind[list] then -- Lua's own function would bypass the read-only proxy.
     error("Attempt to modify a readonly table", 0)
   elseif select("#", ...) == 2 then
     local place, value = ...
@@ -70,7 +70,7 @@ end
 
 function tables.remove(list, place)
   place = place and int(place)
-  stored(list, nil, nil) -- without a key, as the list only gets shorter
+  stored(list, nil, nil) -- no key is passed, as the list only gets shorter
   return remove(list, type(place) == "number" and place > 0 and moving(list, place) or place)
 end
 
@@ -101,7 +101,7 @@ function tables.foreach(list, visit)
   end
 end
 
--- A function that takes steps when it is called, which one in C does not.
+-- Wraps a C function, so that calling it takes steps as a Lua function does.
 local function counted(body)
   if type(body) ~= "function" or getinfo(body, "S").what ~= "C" then
     return body
@@ -124,7 +124,7 @@ local function lessText(a, b)
   return a < b
 end
 
--- Lua's usual order as a function, so that each comparison counts: some lists take as many as the square of their length.
+-- Returns Lua's default order as a function, so that each comparison is charged: some lists take a quadratic number of them.
 local function usualOrder(list)
   local kind, order = type(rawget(list, 1)), less
   for i = 1, #list do
@@ -134,7 +134,7 @@ local function usualOrder(list)
       for j = 1, #list do
         limits.spendOnText(rawget(list, j))
       end
-      return nil -- Lua calls metamethods, or soon complains.
+      return nil -- Lua will call metamethods, or soon raise an error.
     elseif kind == "string" and #value > 200 then
       order = lessText
     end
@@ -167,13 +167,13 @@ function globals.select(which, ...)
   return select(which == "#" and which or int(which), ...)
 end
 
--- A number is enough to crash Lua's own.
+-- A large index alone can crash Lua's own unpack.
 function globals.unpack(list, from, to)
   local first, last = range(list, from, to)
   if first and last - first >= 8000 then
     complain("too many results to unpack")
   elseif from == nil and to == nil then
-    return spendOn(unpack(list)) -- A few more results fit without other arguments.
+    return spendOn(unpack(list)) -- Without further arguments, a few more results fit on the stack.
   end
   return spendOn(unpack(list, first or from, last or to))
 end

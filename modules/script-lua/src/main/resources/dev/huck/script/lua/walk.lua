@@ -1,11 +1,11 @@
--- Goes through all that a script keeps.
+-- Traverses all values that a script retains.
 local sandbox = ...
 local behind, globals = sandbox.behind, sandbox.globals
 local getfenv, getinfo, getlocal, getmetatable, getupvalue =
   debug.getfenv, debug.getinfo, debug.getlocal, debug.getmetatable, debug.getupvalue
 local next, type, ownGlobals = next, type, _G
 
--- What a value holds where it can't be seen: the function of a coroutine, the coroutine of wrap, the text of gmatch.
+-- References that the debug library cannot see: a coroutine's function, the coroutine of wrap, and the text of gmatch.
 local holds = setmetatable({}, {__mode = "kv"})
 sandbox.holds = holds
 local registry = debug.getregistry()
@@ -14,7 +14,7 @@ local function isScripts(body)
   return getfenv(body) ~= ownGlobals
 end
 
--- Calls a function in a coroutine, which counts no steps and leaves nothing on the script's stack. Returns its result, if any.
+-- Calls a function in a separate coroutine, which counts no steps and leaves nothing on the script's stack. Returns its result.
 function sandbox.aside(body, ...)
   local other = coroutine.create(body)
   debug.sethook(other)
@@ -22,10 +22,10 @@ function sandbox.aside(body, ...)
   return ok and result
 end
 
--- Returns the bytes that the script's stacks lead to, or stops once they exceed a limit. For each use of a string, a function is
--- asked how many to add. To be called aside.
+-- Returns the bytes reachable from the script's stacks, and stops once they exceed a limit. For each use of a string, measure
+-- returns the bytes to add. Must be called through sandbox.aside.
 function sandbox.walk(threads, measure, most)
-  -- The stacks have the sandbox's values too. These lead to what differs between nodes.
+  -- Skip the sandbox's own values on the stacks, because they refer to data that differs between nodes.
   local seen = {[sandbox] = true, [behind] = true, [holds] = true, [coroutine.running()] = true}
   local todo, waiting, bytes = {}, 0, 0
 
@@ -66,7 +66,7 @@ function sandbox.walk(threads, measure, most)
     add(thread)
   end
   for key in next, registry do
-    if type(key) == "thread" then -- It has called Java, and luajava keeps it until the script ends.
+    if type(key) == "thread" then -- This coroutine has called Java, so luajava retains it until the script ends.
       add(key)
     end
   end
