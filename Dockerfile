@@ -1,4 +1,4 @@
-# The coordination service. compose.yaml starts three nodes of it.
+# Builds an image of the coordination service. compose.yaml starts three nodes from it.
 FROM maven:3-eclipse-temurin-17 AS build
 WORKDIR /huck
 COPY . .

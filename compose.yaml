@@ -3,12 +3,12 @@
 #   docker compose up --build --detach --wait
 #   curl http://127.0.0.1:7481/readyz
 #
-# --insecure: anyone who can reach a node's port controls the data. Here only this machine and these three containers can.
+# --insecure: anyone who can reach a node's port controls the data. Here only the host and these three containers can.
 # docs/operations/security.md says how to secure nodes that others can reach.
 
 x-node: &node
   build: .
-  # The same for all three: the name huck resolves to all their addresses.
+  # All three nodes use the same command, because the name huck resolves to all their addresses.
   command: [--join, "huck:7481", --expect, "3", --insecure]
   restart: unless-stopped
   stop_grace_period: 30s

@@ -4,7 +4,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- The BOM above us, so that our own modules and the version are written down once. -->
+  <!-- The BOM is the parent, so that the list of modules and the version are declared only once. -->
   <parent>
     <groupId>dev.huck</groupId>
     <artifactId>huck-bom</artifactId>
@@ -51,10 +51,10 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
-    <!-- Fixed, so that two builds on the same JDK give the same bytes. Moved at each release. -->
+    <!-- A fixed timestamp makes builds on the same JDK reproducible. It is updated at each release. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- What a module may change; see the plugins below for what each one does. -->
+    <!-- Properties that a module may override; the plugins below show the effect of each. -->
     <huck.lint>all</huck.lint>
     <huck.errorprone>
       -Xep:ArrayRecordComponent:OFF
@@ -65,7 +65,7 @@
     <huck.errorprone.main />
     <huck.errorprone.test />
     <huck.test.jvm />
-    <!-- Most tests end before optimized code would make up for the time that it takes to compile. -->
+    <!-- Only the C1 compiler runs, because most tests end before optimized code would repay its compile time. -->
     <huck.test.compilers>-XX:TieredStopAtLevel=1</huck.test.compilers>
     <!-- How long the tests of a module may take; raise it for campaigns at their full size. -->
     <huck.test.seconds>1800</huck.test.seconds>
@@ -73,7 +73,7 @@
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- The tags that mvn verify leaves to .ci/run and .ci/long. -->
     <huck.test.excluded>ci,long</huck.test.excluded>
-    <!-- A module with a launcher sets the phase to package, and gets target/app/lib. -->
+    <!-- A module with a launcher sets this phase to package, which fills its target/app/lib. -->
     <huck.app.phase>none</huck.app.phase>
     <huck.app.groups />
     <huck.recompile.phase>none</huck.recompile.phase>
@@ -116,7 +116,8 @@
     <spring-boot.version>3.5.16</spring-boot.version>
     <xchart.version>4.0.3</xchart.version>
 
-    <!-- What Huck is compared with, and a serializer for the one that comes without; profile "peers". Ratis is an engine, too. -->
+    <!-- The Raft libraries that the profile "peers" benchmarks, and a serializer for the library that has none. Ratis is also
+         an engine. -->
     <jraft.version>1.4.1</jraft.version>
     <kryo.version>5.7.1</kryo.version>
     <microraft.version>0.9</microraft.version>
@@ -125,12 +126,12 @@
     <!-- Tools that read the source. Error Prone after 2.42 needs JDK 21 to run. -->
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.12.10</nullaway.version>
-    <!-- Whether type arguments are checked too. On 17 javac doesn't read their annotations from class files, and NullAway
-         would see errors that are none; on 22 and later -Dnullaway.jspecify=true works. -->
+    <!-- Whether NullAway checks type arguments too. JDK 17's javac doesn't read their annotations from class files, so
+         NullAway would report false errors; on JDK 22 and later, -Dnullaway.jspecify=true works. -->
     <nullaway.jspecify>false</nullaway.jspecify>
     <palantir-java-format.version>2.74.0</palantir-java-format.version>
 
-    <!-- Plugins. Those that run on the BOM too are in modules/huck-bom/pom.xml. -->
+    <!-- Plugin versions. The plugins that also run on the BOM are in modules/huck-bom/pom.xml. -->
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
     <license-maven-plugin.version>2.7.1</license-maven-plugin.version>
     <maven-assembly-plugin.version>3.8.0</maven-assembly-plugin.version>
@@ -187,12 +188,12 @@
         <artifactId>chronicle-queue</artifactId>
         <version>${chronicle-queue.version}</version>
         <exclusions>
-          <!-- Reports home. -->
+          <!-- This artifact sends usage analytics to its vendor. -->
           <exclusion>
             <groupId>net.openhft</groupId>
             <artifactId>chronicle-analytics</artifactId>
           </exclusion>
-          <!-- Native code, for what log-chronicle does through the JDK or not at all. -->
+          <!-- Native code for features that log-chronicle gets from the JDK or does not use. -->
           <exclusion>
             <groupId>net.openhft</groupId>
             <artifactId>affinity</artifactId>
@@ -213,7 +214,7 @@
             <groupId>com.github.jnr</groupId>
             <artifactId>jnr-constants</artifactId>
           </exclusion>
-          <!-- Compiles code at run time; command lines of Chronicle's own tools. -->
+          <!-- A run-time compiler, and the command line parser of Chronicle's own tools; log-chronicle needs neither. -->
           <exclusion>
             <groupId>net.openhft</groupId>
             <artifactId>compiler</artifactId>
@@ -224,7 +225,7 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- Chronicle's own artifacts ask for three versions of it. -->
+      <!-- Pinned, because Chronicle's own artifacts ask for three different versions of chronicle-core. -->
       <dependency>
         <groupId>net.openhft</groupId>
         <artifactId>chronicle-core</artifactId>
@@ -235,8 +236,8 @@
         <artifactId>lmdbjava</artifactId>
         <version>${lmdbjava.version}</version>
         <exclusions>
-          <!-- Its name would derive a module called "native", a keyword: the JVM would not boot.
-               log-lmdb carries its contents instead. -->
+          <!-- This jar would become an automatic module named "native", a Java keyword, and the JVM would not start. log-lmdb
+               bundles its contents instead. -->
           <exclusion>
             <groupId>org.lmdbjava</groupId>
             <artifactId>native</artifactId>
@@ -248,14 +249,14 @@
         <artifactId>lua51</artifactId>
         <version>${luajava.version}</version>
         <exclusions>
-          <!-- Nobody needs them at run time. -->
+          <!-- These annotations are not needed at run time. -->
           <exclusion>
             <groupId>org.jetbrains</groupId>
             <artifactId>annotations</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- What luajava loads native libraries with. -->
+      <!-- luajava uses this library to load native code. -->
       <dependency>
         <groupId>com.badlogicgames.gdx</groupId>
         <artifactId>gdx-jnigen-loader</artifactId>
@@ -387,7 +388,7 @@
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
             <show>${huck.javadoc.types}</show>
-            <!-- It runs for seconds, half of which would go to the JVM's better compiler. -->
+            <!-- Javadoc runs for only seconds, half of which the JVM's optimizing compiler would take. -->
             <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
             <additionalOptions>
               <additionalOption>--show-packages=${huck.javadoc.packages}</additionalOption>
@@ -520,10 +521,10 @@
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
             <forkedProcessTimeoutInSeconds>${huck.test.seconds}</forkedProcessTimeoutInSeconds>
-            <!-- Most of what they do is to wait for processes. -->
+            <!-- Integration tests run in parallel, because they mostly wait for processes. -->
             <forkCount>${it.forks}</forkCount>
             <excludedGroups>${huck.test.excluded}</excludedGroups>
-            <!-- So the clone's longest come first, and no process ends long before the others. -->
+            <!-- This order starts the clone's longest tests first, so that all forks finish at about the same time. -->
             <runOrder>reversealphabetical</runOrder>
             <systemPropertyVariables>
               <huck.home>${maven.multiModuleProjectDirectory}</huck.home>
@@ -681,7 +682,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
-          <!-- Beside the folder: the JVM's flags for log-chronicle, if that is among the jars. -->
+          <!-- Unpacks the JVM flags of log-chronicle next to target/app/lib, if log-chronicle is among the jars. -->
           <execution>
             <id>app-flags</id>
             <phase>${huck.app.phase}</phase>
@@ -731,7 +732,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- target/huck-VERSION-src.tar.gz: what a clone of the repository has. -->
+      <!-- Builds the source archive target/huck-VERSION-src.tar.gz from the files of the repository. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-assembly-plugin</artifactId>
@@ -757,14 +758,14 @@
   </build>
 
   <profiles>
-    <!-- Other Raft libraries are downloaded only for those who want to measure them. -->
+    <!-- Other Raft libraries are downloaded only with this profile, for the comparison benchmark. -->
     <profile>
       <id>peers</id>
       <modules>
         <module>bench/peers</module>
       </modules>
     </profile>
-    <!-- Modules that are of no use without tests. -->
+    <!-- Modules that contain only tests, and are left out when tests are skipped. -->
     <profile>
       <id>client-matrix</id>
       <activation>
@@ -890,8 +891,8 @@
         </plugins>
       </build>
     </profile>
-    <!-- mvn install -DskipTests: what others need to build on Huck. Tests are not compiled, and modules that export nothing
-         have no javadoc. -->
+    <!-- mvn install -DskipTests installs the artifacts that users' projects need. Tests are not compiled, and modules that
+         export nothing get no javadoc. -->
     <profile>
       <id>install</id>
       <activation>

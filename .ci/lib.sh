@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What .ci/run and .ci/long share: installing programs, calling Maven, and the list of what was skipped.
+# Functions that .ci/run and .ci/long share: installing programs, calling Maven, and listing what was skipped.
 
 skips=$(mktemp)
 scratch=$(mktemp)
@@ -17,7 +17,7 @@ finish() {
 }
 trap finish EXIT
 
-# debian PACKAGE…: installs those that are missing. A test says so itself if it has to do without one.
+# debian PACKAGE…: installs the missing packages. A test reports itself as skipped if a package that it needs is absent.
 debian() {
   local package missing=()
   for package; do
@@ -31,7 +31,7 @@ debian() {
   say "installing ${missing[*]}"
   apt-get -qq update || true
   apt_install "${missing[@]}" && return 0
-  # One package that can't be had must not cost the others.
+  # Install one by one, so that an unavailable package does not prevent the others.
   for package in "${missing[@]}"; do
     apt_install "$package" || skipped "installing $package: $(tail -n 1 "$scratch")"
   done
@@ -49,7 +49,7 @@ conda() {
   command -v micromamba >/dev/null && micromamba create -q -y -p "$folder" -c conda-forge "$1" >"$scratch" 2>&1
 }
 
-# The package is unpacked and not installed, as its service would start.
+# The package is unpacked instead of installed, because installing it would start its service.
 install_promtool() {
   PATH=$tools/prometheus/usr/bin:$PATH
   if command -v promtool >/dev/null || ! command -v dpkg >/dev/null; then
@@ -69,13 +69,13 @@ install_node_clients() {
   (cd "$1/src/test/node" && npm ci --silent) || skipped "installing the clients of node for $1: npm failed"
 }
 
-# jdk_version FOLDER: the major version of that JDK; nothing if there is none.
+# jdk_version FOLDER: prints the major version of the JDK in FOLDER; nothing if there is no JDK.
 jdk_version() {
   [[ -x $1/bin/javac ]] || return 0
   "$1/bin/javac" -version 2>&1 | sed -n 's/^javac \([0-9]*\).*/\1/p'
 }
 
-# Sets jdk25 to JAVA25_HOME, or to a JDK 25 of the system, or to one that it installs.
+# Sets jdk25 to JAVA25_HOME or to a JDK 25 of the system, and installs one if there is none.
 find_jdk_25() {
   for jdk25 in ${JAVA25_HOME:+"$JAVA25_HOME"} ${JAVA_HOME:+"$JAVA_HOME"} /usr/lib/jvm/*25*; do
     [[ $(jdk_version "$jdk25") != 25 ]] || return 0
@@ -86,7 +86,7 @@ find_jdk_25() {
   return 1
 }
 
-# What both scripts need.
+# Installs the programs that both scripts need.
 install_common() {
   [[ -n ${JAVA_HOME:-} ]] || command -v javac >/dev/null || debian openjdk-17-jdk-headless
   command -v mvn >/dev/null || debian maven
@@ -99,8 +99,8 @@ install_common() {
   install_node_clients example-clone
 }
 
-# maven ARGUMENT…: runs Maven, and notes the tests that it skipped. Log stores get the same random changes in each run, so that
-# no run fails by chance.
+# maven ARGUMENT…: runs Maven, and records the tests that it skipped. The log store tests use a fixed seed, so that no run fails
+# by chance.
 maven() {
   rm -f target/skipped.txt
   mvn -B -ntp -Dhuck.log.seed=101 "$@" || return

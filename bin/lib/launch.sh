@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2154
-# What the programs in bin share; sourced by them. $root is the project's folder, $program the name for messages.
+# Functions that the launchers in bin source. $root is the project's folder, and $program the launcher's name for messages.
 
-# hide_secrets SCRIPT [ARGUMENT…]: everybody on the machine can read a program's arguments. So this starts SCRIPT again without the
-# secrets among them, which it hands on in the environment.
+# hide_secrets SCRIPT [ARGUMENT…]: restarts SCRIPT with the secrets moved from its arguments into the environment, because every
+# user of the computer can read a program's arguments.
 hide_secrets() {
   local script=$1 name variable found=
   local kept=()
@@ -38,8 +38,8 @@ hide_secrets() {
   [[ -z $found ]] || exec "$BASH" "$script" ${kept[@]+"${kept[@]}"}
 }
 
-# hide_urls SCRIPT [ARGUMENT…]: the same for arguments that may have a password before an @. The name of a variable takes the place
-# of each.
+# hide_urls SCRIPT [ARGUMENT…]: like hide_secrets, for URLs that may have a password before an @. Each such argument is replaced
+# by the name of the variable that holds it.
 hide_urls() {
   local script=$1 argument found=
   local kept=()
@@ -55,8 +55,8 @@ hide_urls() {
   [[ -z $found ]] || exec "$BASH" "$script" "${kept[@]}"
 }
 
-# ensure_built MODULE [FLAG…]: builds the module in that folder, with Maven's FLAGs, when it has not been built or its sources are
-# newer. Sets lib to the folder of its jars.
+# ensure_built MODULE [FLAG…]: builds the module in the folder MODULE, with Maven's FLAGs, if it has not been built or its sources
+# have changed. Sets lib to the folder of the module's jars.
 ensure_built() {
   # In an unpacked archive there is nothing to build.
   if [[ -d $root/lib ]]; then
@@ -73,7 +73,7 @@ ensure_built() {
     }
   elif stale; then
     mkdir -p "$root/target" "$root/$module/target"
-    # The programs share modules, and those started together build once: the others wait here, and find it done.
+    # Launchers share modules, so when several start together, one builds and the others wait here for its result.
     with_lock "$root/target/build.lock" 3600 build_if_stale "$@" || exit 1
   fi
 }
@@ -104,12 +104,13 @@ with_lock() {
   return 1
 }
 
-# try_lock LINK: a lock without flock. It is a symbolic link to its owner's process id, as a link is created in one step.
+# try_lock LINK: takes a lock without flock. The lock is a symbolic link to its owner's process id, because a link is created
+# atomically.
 try_lock() {
   local owner
   ln -s $$ "$1" 2>/dev/null && return 0
   owner=$(readlink "$1") || return 1
-  # The link of an owner that has died is removed under a second lock, or two waiters could remove each other's new links.
+  # A dead owner's link is removed under a second lock, or else two waiters could remove each other's new links.
   if ! is_other_process "$owner" && try_lock "$1.$owner"; then
     [[ $(readlink "$1") != "$owner" ]] || rm -f "$1"
     rm -f "$1.$owner"
@@ -117,12 +118,12 @@ try_lock() {
   return 1
 }
 
-# kill fails for the processes of other users too.
+# Whether another process has this id. ps is needed because kill -0 also fails for the processes of other users.
 is_other_process() {
   [[ $1 != "$$" ]] && { kill -0 "$1" || ps -p "$1"; } >/dev/null 2>&1
 }
 
-# artifact_id POM: sets artifact to the id of the module itself, which has the least indentation.
+# artifact_id POM: sets artifact to the module's own artifact id, which is the least indented one in POM.
 artifact_id() {
   local line
   while IFS= read -r line; do
@@ -134,19 +135,19 @@ artifact_id() {
   done <"$1"
 }
 
-# has_jar MODULE: whether the jar of the module in that folder is in $lib.
+# has_jar MODULE: whether $lib has the jar of the module in the folder MODULE.
 has_jar() {
   local artifact=
   [[ -f $root/$1/pom.xml ]] && artifact_id "$root/$1/pom.xml" && compgen -G "$lib/$artifact-[0-9]*.jar" >/dev/null
 }
 
-# The build empties lib and puts the module's own jar there last, so that one says whether the rest is there.
+# The build empties lib and copies the module's own jar last, so that jar shows that the folder is complete.
 is_built() {
   has_jar "$module"
 }
 
-# The sources are those of the modules whose jars the build has put into lib. A folder counts as a source too: deleting a file
-# from it makes it newer.
+# Whether a source of any module with a jar in lib is newer than the build. Folders count as sources too, because deleting a file
+# updates its folder's time.
 stale() {
   is_built || return 0
   local sources=("$root/pom.xml" "$root/modules/huck-bom/pom.xml") part
@@ -158,7 +159,7 @@ stale() {
   [[ -n $(find "${sources[@]}" -newer "$lib" -print -quit 2>/dev/null) ]]
 }
 
-# Progress, on standard error: standard output belongs to the program.
+# Prints Maven's progress on standard error, because standard output belongs to the program.
 progress() {
   awk '
     /Building .*\[[0-9]+\/[0-9]+\]/ { sub(/^[^B]*Building /, ""); gsub(/ +/, " "); print "  " $0; fflush(); next }
@@ -176,14 +177,14 @@ build_if_stale() {
   build "$@"
 }
 
-# build [FLAG…]: only what $module runs, without tests, linters and archives.
+# build [FLAG…]: builds only $module and its dependencies, without tests, linters and archives.
 build() {
   command -v mvn >/dev/null || {
     echo "$program: it has to be built, and mvn (Maven 3.8.7 or later) is not on the path" >&2
     return 1
   }
   local target=$root/$module/target
-  # What is edited while the build runs must count as newer than its result.
+  # A file that is edited during the build must count as newer than the build's result.
   touch "$target/build.started"
   if ! mvn -B -f "$root/pom.xml" -pl "$module" -am -Pquick -Dmaven.test.skip=true -Dassembly.skipAssembly=true "$@" package \
     </dev/null 2>&1 | tee "$target/build.log" | progress; then
@@ -194,9 +195,9 @@ build() {
   touch -r "$target/build.started" "$lib"
 }
 
-# Sets java to JAVA_HOME's, else to the one on the path.
+# Sets java to the executable in JAVA_HOME, or else to the one on the path.
 find_java() {
-  # Without a locale Java has no letters beyond ASCII, and takes a folder or an id with some for another one.
+  # In the C locale Java cannot decode non-ASCII characters, and would misread folder names and node ids that contain them.
   case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in
     C | POSIX) export LC_ALL=C.UTF-8 ;;
   esac
@@ -210,7 +211,7 @@ find_java() {
   }
 }
 
-# The major version of $java, from the file that a JDK has for it, without starting it; 0 when it says nothing.
+# Prints the major version of $java from the JDK's release file, without starting Java; 0 if the version is unknown.
 java_version() {
   local binary version=
   binary=$(readlink -f "$(command -v "$java")")
@@ -221,30 +222,30 @@ java_version() {
   echo "${version:-0}"
 }
 
-# Adds to flags an archive of the app's classes, with which a node answers a third sooner; that of Java 25 also has them linked,
-# which saves another sixth. The first start with each Java makes it, from what a node has done when it has answered a client.
-# What follows is the command for such a node. Whatever goes wrong here, nodes start all the same.
+# Adds a class data sharing archive to flags, with which a node starts a third faster. The AOT cache of Java 25 also links the
+# classes, which saves another sixth. The first start with each Java creates the archive from a trial node that has answered a
+# client; the arguments are the command line of that node. If anything fails here, nodes start without an archive.
 add_class_archive() {
   local release archive folder
   if [[ ${flags[*]} == *Archive* || ${flags[*]} == *AOT* ]]; then
-    return 0 # Somebody has one of their own.
+    return 0 # The user has configured an archive.
   fi
   release=$(readlink -f "$(command -v "$java")" 2>/dev/null) || return 0
   release=${release%/bin/java}/release
-  # An installed program belongs to root; its service has a folder for such things.
+  # An installed program's folder belongs to root, so its systemd service provides a cache directory.
   folder=$(dirname "$lib")
   [[ -w $folder ]] || folder=${CACHE_DIRECTORY:-$folder}
   if [[ ! -f $release || ! -w $folder ]]; then
     return 0
   fi
-  # A JVM takes the archives of its own build only, and of the very jars that it finds. Programs that share a folder have each
-  # one of their own.
+  # A JVM accepts an archive only from the same JDK build and the same jars. Programs that share a folder each get their own
+  # archive.
   archive=$folder/classes-$({ cat "$release" && ls -lL "$lib" && echo "$*"; } | cksum | cut -d' ' -f1).jsa
   if [[ ! -e $archive ]]; then
-    # Nodes started together make one.
+    # Of several nodes that start together, only one creates the archive.
     with_lock "$folder/classes.lock" 60 make_class_archive "$archive" "$@" 2>/dev/null || true
   fi
-  # Empty: none could be made, and that is not tried again.
+  # An empty file means that creating the archive failed, and is not tried again.
   if [[ -s $archive ]] && (($(java_version) >= 25)); then
     flags+=("-XX:AOTCache=$archive" -Xlog:aot=off:stderr -Xlog:aot=off)
   elif [[ -s $archive ]]; then
@@ -252,8 +253,8 @@ add_class_archive() {
   fi
 }
 
-# Java 25 also stores how often which code has run, which saves later nodes about half of the compiler's work in their first
-# seconds. So the node at descriptor 8 serves commands as the leader of the node $second, and then as its follower.
+# Java 25 also stores method profiles, which save later nodes about half of the JIT compiler's work in their first seconds. So the
+# trial node at descriptor 8 serves commands, first as the leader of the node $second and then as its follower.
 train() {
   local end=$((SECONDS + 10)) round members=
   until [[ $members == *true*true*true* ]]; do # one leader, two voters
@@ -269,7 +270,7 @@ train() {
   done
 }
 
-# converse COMMAND…: sends them to descriptor 8, and prints the replies.
+# converse COMMAND…: sends the commands to descriptor 8, and prints the replies.
 converse() {
   local line all
   printf -v all '%s\r\n' "$@" PING
@@ -281,14 +282,14 @@ converse() {
   return 1
 }
 
-# In a shell of its own, which leaves neither a process nor a folder when it is interrupted.
+# Creates the archive in a subshell, which removes its processes and its folder when it is interrupted.
 make_class_archive() (
   archive=$1
   shift
   [[ ! -e $archive ]] || exit 0
   # The nodes below do not inherit the lock.
   exec 9>&-
-  # This node must not join the cluster of the one to come, nor tell systemd that it is ready.
+  # The trial node must not join the real node's cluster, nor tell systemd that it is ready.
   unset "${!HUCK_@}" NOTIFY_SOCKET
   folder=$(mktemp -d "$archive.XXXXXX") || exit 1
   node=
@@ -303,12 +304,12 @@ make_class_archive() (
   node=$!
   end=$((SECONDS + 30))
   reply=
-  # A new node says at which port it listens, and answers once it has elected itself.
+  # A new node prints the port on which it listens, and answers once it has elected itself.
   while [[ $reply != +OK* ]] && kill -0 "$node" && ((SECONDS < end)); do
     sleep 0.05
     port=$(sed -n 's/^listening on .*://p' "$folder/out")
     if [[ -n $port ]] && exec 8<>"/dev/tcp/127.0.0.1/$port"; then
-      # The first command may be unknown to this server; every server has the second, and no machine can replace it.
+      # SET may be unknown to this server, but every server has RAFT READY, which no state machine can override.
       printf 'SET a b\r\nRAFT READY\r\n' >&8
       read -r -t 5 reply <&8
       read -r -t 5 reply <&8
@@ -319,7 +320,7 @@ make_class_archive() (
     "$java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xlog:disable "$@" -p 0 -d "$folder/second" -j "$port" \
       </dev/null >/dev/null 2>&1 &
     second=$!
-    # In a shell of its own, as a write to a node that has died ends it.
+    # Use a subshell, because a write to a dead node's socket would kill the shell.
     (train 8<>"/dev/tcp/127.0.0.1/$port")
     end=$((SECONDS + 30))
   fi
@@ -328,7 +329,7 @@ make_class_archive() (
     sleep 0.05
   done
   kill -0 "$node" || node=
-  # One that does not end has written a part of it at most.
+  # A node that has not exited has written at most a part of the archive.
   if [[ -z $node && -e $folder/jsa ]]; then
     mv -f "$folder/jsa" "$archive"
   else
@@ -338,18 +339,18 @@ make_class_archive() (
   find "$(dirname "$archive")" -name 'classes-*.jsa' ! -newer "$lib" -exec rm -f {} +
 )
 
-# run_server MODULE_PATH_ENTRY_POINT [ARGUMENT…]: becomes a node. Runs the main class of a module in $lib with the flags that
-# suit a node; HUCK_JVM replaces those that are a matter of choice. HUCK_JARS is a folder with more jars.
+# run_server MODULE_PATH_ENTRY_POINT [ARGUMENT…]: replaces this shell by a node. Runs the main class of a module in $lib with JVM
+# flags that suit a node; HUCK_JVM replaces the optional flags. HUCK_JARS is a folder with more jars.
 run_server() {
   local main=$1 version native node
   shift
 
-  # SerialGC: several nodes share a machine, and its footprint and its work per write are the smallest; for a state of
-  #   gigabytes, whose collection would take longer than an election timeout, set HUCK_JVM to a collector that does not stop.
-  # Xms, MinHeapFreeRatio: a collection of all of the heap stops the node, and there are few while a part of it is free. What
-  #   is not used yet takes no memory.
-  # NewSize, MaxNewSize, NewRatio: most of what is new is a command on its way, which is best gone before it is taken for old. An
-  #   idle node does with little.
+  # SerialGC: it has the smallest footprint and cost per write, and several nodes may share a computer; for a state of
+  #   gigabytes, whose collection would take longer than an election timeout, set HUCK_JVM to a concurrent collector.
+  # Xms, MinHeapFreeRatio: a full collection pauses the node, and free heap makes such collections rare. Heap that
+  #   has not been used yet takes no physical memory.
+  # NewSize, MaxNewSize, NewRatio: most new objects belong to commands in flight, which should die before they are promoted. An
+  #   idle node needs only a small young generation.
   # -UsePerfData: the JVM's statistics file can stall every thread when its disk does.
   # Xlog: the JVM's own warnings go to standard error, not into standard output.
   read -r -a flags <<<"${HUCK_JVM:--XX:+UseSerialGC -Xms96m -XX:NewSize=8m -XX:MaxNewSize=56m -XX:NewRatio=1 -XX:MinHeapFreeRatio=15 -XX:-UsePerfData -Xlog:disable -Xlog:all=warning:stderr}"
@@ -366,12 +367,12 @@ run_server() {
     flags=(-XX:+UnlockDiagnosticVMOptions -XX:GuaranteedSafepointInterval=0 -XX:AsyncDeflationInterval=5000 "${flags[@]}")
   fi
 
-  # A module that is not there may not be named, or the JVM complains.
+  # The JVM warns if a named module is absent, so name only the modules that are in lib.
   native=io.netty.common
   ! compgen -G "$lib/jffi-*.jar" >/dev/null || native+=,org.jnrproject.jffi
   ! compgen -G "$lib/script-lua-*.jar" >/dev/null || native+=,dev.huck.script.lua,party.iroiro.luajava.lua51
   node=("--enable-native-access=$native")
-  # Chronicle Queue looks into the JDK, from 17 on, and uses memory in a way that newer JVMs warn of.
+  # Chronicle Queue needs access to JDK internals, and uses Unsafe memory access, about which newer JVMs warn.
   if [[ -f $lib/../chronicle-jvm.args ]] && compgen -G "$lib/log-chronicle-*.jar" >/dev/null; then
     node+=("@$lib/../chronicle-jvm.args")
     ((version < 23)) || node+=(--sun-misc-unsafe-memory-access=allow)
@@ -384,17 +385,17 @@ run_server() {
       echo "$program: HUCK_JARS=$HUCK_JARS: no jars are there" >&2
       exit 1
     }
-    # The class path, as not every library can be a module.
+    # Use the class path, because not every library works as a module.
     node=(--enable-native-access=ALL-UNNAMED --class-path "$lib/*:$HUCK_JARS/*" "${main#*/}")
   else
     node+=(--module-path "$lib" --add-modules ALL-MODULE-PATH --module "$main")
     add_class_archive "${node[@]}"
   fi
 
-  # A terminal that hangs up, or a supervisor's "reload", does not end a node, as it does not end a Redis: there is nothing
-  # to load anew. Java leaves a signal alone that is ignored when it starts.
+  # Like Redis, a node ignores SIGHUP from a closed terminal or a supervisor's "reload", as it has nothing to reload. Java keeps
+  # ignoring a signal that is ignored when it starts.
   trap '' HUP
 
-  # exec, so that this process is the node: signals and the exit code are its own.
+  # With exec, the node keeps this process id, so it receives the signals and sets the exit code.
   exec "$java" "${flags[@]}" "${node[@]}" "$@"
 }

@@ -1,5 +1,5 @@
-# Counts what a unit of Redis's tests printed: a row of the table, then the failures that nobody expects. The first file has the
-# expected ones: a line "# reason", then "unit: test" for each. Used by redis-suite.
+# Summarizes the output of one unit of Redis's tests: prints a table row, then the unexpected failures. The first input file lists
+# the expected failures: a line "# reason", then "unit: test" for each. Used by redis-suite.
 
 FNR == NR && /^#/ { reason = substr($0, 3); next }
 FNR == NR { if ($0 != "") reasons[$0] = reason; next }
@@ -18,7 +18,7 @@ NF { printed = $0 }
 /^\[(err|exception)\]: / {
   name = $0
   sub(/^\[[a-z]*\]: /, "", name)
-  # Without a file's name it is an error between tests, which ends the unit.
+  # An error without a file name happened between tests, and ends the unit.
   early = !sub(/ in tests\/unit\/.*/, "", name)
   failed++
   key = unit ": " name
@@ -32,7 +32,8 @@ NF { printed = $0 }
   }
   next
 }
-# What a test says about its failure is in the next line; of an error's text that lacks the beginning, and the next but one has all.
+# The failure's detail is in the next line. For an error that line lacks the beginning of the text, and the line after it has all
+# of it.
 detail && NF {
   if ($0 !~ /^\[/ && (detail == 1 || (last != "" && index($0, last)))) news[new] = "NEW " named ": " substr($0, 1, 200)
   last = $0

@@ -56,7 +56,7 @@ spec:
         accessModes: [ReadWriteOnce]
         resources: {requests: {storage: 10Gi}}
 ---
-# Maintenance takes one node at a time, so that a majority stays.
+# Maintenance may evict only one node at a time, so that a majority stays available.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: {name: huck}

@@ -22,7 +22,7 @@ tests:
           - exp_labels: {severity: critical, instance: a}
             exp_annotations:
               summary: a knows no leader
-              description: "Its clients can't write. If all nodes say so, a majority is down or can't reach each other: start the missing ones."
+              description: "Clients of this node can't write. If all nodes report this, a majority is down or unreachable: start the missing nodes."
       - eval_time: 7m
         alertname: HuckNoLeader
         exp_alerts: []

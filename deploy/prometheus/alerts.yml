@@ -1,4 +1,4 @@
-# Rules for Prometheus. Limits are etcd's where etcd has them; change them to what your disks and networks do on good days.
+# Alerting rules for Prometheus. The thresholds are etcd's where etcd has them; adapt them to your disks and network.
 # docs/operations/monitoring.md says what each metric means.
 groups:
   - name: huck
@@ -9,7 +9,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} knows no leader"
-          description: "Its clients can't write. If all nodes say so, a majority is down or can't reach each other: start the missing ones."
+          description: "Clients of this node can't write. If all nodes report this, a majority is down or unreachable: start the missing nodes."
 
       - alert: HuckNodeDown
         expr: up{job="huck"} == 0
@@ -17,7 +17,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not answer"
-          description: "The cluster works while a majority does. The node's log says why it stopped."
+          description: "The cluster stays available while a majority of the nodes is up. The node's log says why it stopped."
 
       - alert: HuckMemberSilent
         expr: huck_peer_up == 0
@@ -25,7 +25,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the leader does not hear from {{ $labels.to }}"
-          description: "The node or the network between the two is down. Until it is back, the cluster survives one failure fewer."
+          description: "The member, or the network between it and the leader, is down. Until it is back, the cluster tolerates one failure fewer."
 
       - alert: HuckNotReady
         expr: huck_ready == 0
@@ -33,14 +33,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} can't serve clients"
-          description: "Ask http://{{ $labels.instance }}/readyz what is missing."
+          description: "http://{{ $labels.instance }}/readyz shows the reason."
 
       - alert: HuckLeaderChanges
         expr: increase(huck_leader_changes_seen_total[15m]) >= 4
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has seen {{ $value | humanize }} new leaders in 15 minutes"
-          description: "Nodes lose touch: look at the network, at slow disks, and at pauses of the processes."
+          description: "Nodes are missing heartbeats: check for network problems, slow disks and process pauses."
 
       - alert: HuckWritesFail
         expr: rate(huck_proposals_failed_total[15m]) > 5
@@ -48,7 +48,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $value | humanize }} writes a second fail on {{ $labels.instance }}"
-          description: "There was no leader to take them, or it was lost before it had answered."
+          description: "The cluster had no leader to accept the writes, or the leader was lost before it answered."
 
       - alert: HuckSlowDisk
         expr: histogram_quantile(0.99, rate(huck_log_sync_duration_seconds_bucket[5m])) > 0.5
@@ -56,7 +56,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the disk of {{ $labels.instance }} takes {{ $value | humanizeDuration }} to sync"
-          description: "Every write waits for the disks of a majority. Give the log a faster disk, or one of its own."
+          description: "Every write waits for the disks of a majority. Give the log a faster or a dedicated disk."
 
       - alert: HuckSlowCommits
         expr: histogram_quantile(0.99, rate(huck_commit_duration_seconds_bucket[5m])) > 0.25
@@ -71,8 +71,8 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.to }} is {{ $value | humanizeDuration }} away from the leader and back"
-          description: "Writes wait for it if it belongs to the fastest majority. Long election timeouts keep it from standing for election."
+          summary: "the round trip from the leader to {{ $labels.to }} takes {{ $value | humanizeDuration }}"
+          description: "Writes wait for this member if it belongs to the fastest majority. Longer election timeouts keep it from starting elections."
 
       - alert: HuckMemberLags
         expr: huck_peer_lag_entries > 10000
@@ -80,14 +80,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.to }} is {{ $value | humanize }} entries behind"
-          description: "It can't replace the leader until it has caught up, and its own reads are old."
+          description: "This member can't become the leader until it has caught up, and its local reads are stale."
 
       - alert: HuckSlowMachine
         expr: huck_commit_index - huck_applied_index > 5000
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanize }} committed entries to execute"
+          summary: "{{ $labels.instance }} has {{ $value | humanize }} committed entries to apply"
           description: "The state machine is slower than the writes: look for expensive commands."
 
       - alert: HuckDiskFull
@@ -95,7 +95,7 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "the disk of {{ $labels.instance }} is full, or will be tomorrow"
+          summary: "the disk of {{ $labels.instance }} is full, or will be within a day"
           description: "A node that can't write stops. Snapshots shorten the log: RAFT SNAPSHOT NOW."
 
       - alert: HuckStatesDiffer

@@ -14,7 +14,7 @@
   <artifactId>guide-samples</artifactId>
 
   <name>Huck guide</name>
-  <description>What the pages in docs/guide show, compiled and run. Not published.</description>
+  <description>The code samples of docs/guide, which the build compiles and runs. Not published.</description>
 
   <properties>
     <maven.javadoc.skip>true</maven.javadoc.skip>

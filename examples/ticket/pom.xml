@@ -14,7 +14,7 @@
   <artifactId>example-ticket</artifactId>
 
   <name>Huck tickets</name>
-  <description>A server that hands out numbers, in twenty lines.</description>
+  <description>An example server that hands out unique numbers, in twenty lines.</description>
 
   <properties>
     <huck.app.phase>package</huck.app.phase>
@@ -44,7 +44,7 @@
   </build>
 
   <profiles>
-    <!-- In a profile, so that a launcher neither builds nor downloads what only the tests need. -->
+    <!-- The test dependencies are in a profile, so that a launcher's build neither builds nor downloads them. -->
     <profile>
       <id>tests</id>
       <activation>

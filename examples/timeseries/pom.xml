@@ -14,7 +14,7 @@
   <artifactId>example-timeseries</artifactId>
 
   <name>Huck time series</name>
-  <description>A server that keeps measurements, with what a machine can do beyond reading and writing.</description>
+  <description>An example time series server that shows blocking commands, expiry and a custom protocol.</description>
 
   <properties>
     <huck.app.phase>package</huck.app.phase>
@@ -31,7 +31,7 @@
   </dependencies>
 
   <profiles>
-    <!-- In a profile, so that a launcher neither builds nor downloads what only the tests need. -->
+    <!-- The test dependencies are in a profile, so that a launcher's build neither builds nor downloads them. -->
     <profile>
       <id>tests</id>
       <activation>

@@ -14,7 +14,7 @@
   <artifactId>coordination</artifactId>
 
   <name>Huck coordination</name>
-  <description>A tree of keys, locks and queues for programs that work together, by the Redis protocol and HTTP.</description>
+  <description>A coordination service with a tree of keys, locks and queues, served over the Redis protocol and HTTP.</description>
 
   <properties>
     <huck.app.phase>package</huck.app.phase>
@@ -28,7 +28,7 @@
       <groupId>dev.huck</groupId>
       <artifactId>huck-server</artifactId>
     </dependency>
-    <!-- For the option discover. -->
+    <!-- Implements the option "discover". -->
     <dependency>
       <groupId>dev.huck</groupId>
       <artifactId>discovery-mdns</artifactId>
@@ -62,7 +62,7 @@
   </build>
 
   <profiles>
-    <!-- In a profile, so that a launcher neither builds nor downloads what only the tests need. -->
+    <!-- The test dependencies are in a profile, so that a launcher's build neither builds nor downloads them. -->
     <profile>
       <id>tests</id>
       <activation>

@@ -14,10 +14,10 @@
   <artifactId>script-lua</artifactId>
 
   <name>Huck scripts in Lua</name>
-  <description>Scripts in Lua 5.1 as Redis has them, with the same result on every node.</description>
+  <description>Redis-compatible Lua 5.1 scripting, with the same result on every node.</description>
 
   <properties>
-    <!-- Nothing is exported: its pages are for those who work on it. -->
+    <!-- This module exports nothing, so its javadoc is for its maintainers. -->
     <huck.javadoc.packages>all</huck.javadoc.packages>
     <huck.javadoc.types>package</huck.javadoc.types>
     <huck.javadoc.internal>true</huck.javadoc.internal>

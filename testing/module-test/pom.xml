@@ -14,7 +14,7 @@
   <artifactId>module-test</artifactId>
 
   <name>Huck module test</name>
-  <description>A consumer outside the house: compiles against the API alone, picks its backend by module path. Not published.</description>
+  <description>A sample user application that compiles against the API alone and finds its log store on the module path. Not published.</description>
 
   <properties>
     <huck.app.phase>package</huck.app.phase>
@@ -54,7 +54,7 @@
       <artifactId>transport-redcon</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- Built before, for projects made in the tests. -->
+    <!-- Listed so that these modules are built first, for the projects that the tests create. -->
     <dependency>
       <groupId>dev.huck</groupId>
       <artifactId>huck-server</artifactId>

@@ -40,7 +40,7 @@
       <version>${japicmp.version}</version>
       <scope>test</scope>
       <exclusions>
-        <!-- For its XML reports. -->
+        <!-- japicmp needs this only for XML reports. -->
         <exclusion>
           <groupId>org.glassfish.jaxb</groupId>
           <artifactId>jaxb-runtime</artifactId>
@@ -48,7 +48,7 @@
       </exclusions>
     </dependency>
 
-    <!-- Modules that export a package: ApiIT finds them on its class path. -->
+    <!-- Modules that export a package: ApiCompatibilityIT finds them on its class path. -->
     <dependency>
       <groupId>dev.huck</groupId>
       <artifactId>raft-api</artifactId>
@@ -85,7 +85,7 @@
       <scope>test</scope>
     </dependency>
 
-    <!-- Built first, as the tests start their launchers. -->
+    <!-- Listed so that these modules are built first, because the tests start their launchers. -->
     <dependency>
       <groupId>dev.huck</groupId>
       <artifactId>example-clone</artifactId>
@@ -195,7 +195,8 @@
 
   <build>
     <plugins>
-      <!-- target/lib: every jar that a libraries.txt names. These versions stay, whatever the parent moves to. -->
+      <!-- Copies every jar that a libraries.txt names into target/lib. These versions are fixed, even when the parent pom
+           upgrades. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

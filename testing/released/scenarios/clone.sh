@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The data of a released clone. Read by testing/released/make, which has the functions that are used here.
+# Writes the test data of a released clone. Sourced by testing/released/make, which defines the functions used here.
 
 # Writes every kind of value and of log entry, under keys that begin with $1.
 write_clone() {
@@ -26,7 +26,7 @@ write_clone() {
   ask XGROUP CREATE "$p:stream" group 0
   ask XREADGROUP GROUP group reader COUNT 1 STREAMS "$p:stream" '>'
 
-  # Expiries: in a hundred years, passed, and removed in time.
+  # Expiries: one in a hundred years, one that has passed, and one that PERSIST removes in time.
   ask SET "$p:expires" later EX 3153600000
   ask SET "$p:expired" 10 PX 100
   ask SET "$p:persisted" 10 PX 60000
@@ -55,7 +55,7 @@ write_clone() {
   ask FCALL "${p}_add" 1 "$p:function" 5
   ask FCALL before_add 1 "$p:function" 30
 
-  # Blocking pops that wait and are served, two of them in order, and one that times out.
+  # Blocking pops that are served, two of them in order, and one that times out.
   ask XGROUP CREATE "$p:events" group 0 MKSTREAM
   waiting BLPOP "$p:jobs" 0
   waiting BLMOVE "$p:jobs" "$p:working" LEFT RIGHT 0
@@ -67,7 +67,7 @@ write_clone() {
   served
   ask BRPOP "$p:late" 0.1
   ask RPUSH "$p:late" stays
-  # A pop that is not confirmed would be put back later.
+  # An element whose delivery is not confirmed would be pushed back later.
   until_true "pops to be confirmed" info_is unconfirmed_pops:0
 
   session=$(reply RAFT SESSION OPEN)

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The data of a released coordinator. Read by testing/released/make, which has the functions that are used here.
+# Writes the test data of a released coordinator. Sourced by testing/released/make, which defines the functions used here.
 
 # Writes every kind of node and of claim, below the path /$1.
 write_coordinator() {
@@ -28,7 +28,7 @@ write_coordinator() {
   ask LOCK ACQUIRE "$p/held" SESSION "$waiter" REQUEST 1 QUEUE
   ask CAS LOCK "$p/held" "$token" THEN BLOB PUT "$p/fenced" "$token"
 
-  # Requests that wait, and are granted when a session is closed and when one expires.
+  # Blocked requests that are granted when the holder's session is closed, and when it expires.
   ask LOCK ACQUIRE "$p/passed" SESSION "$closed"
   waiting LOCK ACQUIRE "$p/passed" SESSION "$waiter" REQUEST 2
   ask SESSION CLOSE "$closed"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# The data of the released examples. Read by testing/released/make, which has the functions that are used here.
+# Writes the test data of the released examples. Sourced by testing/released/make, which defines the functions used here.
 
-# Its snapshots are JSON.
+# The ticket server's snapshots are JSON.
 write_ticket() {
   for _ in {1..10}; do ask TICKET; done
   update TICKET
