@@ -46,7 +46,7 @@ class PlantedBugTest {
 
     @Test
     void everyBugFitsTheSourcesAndCompiles() throws IOException {
-        Path home = Path.of("").toAbsolutePath().getParent();
+        Path home = Path.of(System.getProperty("huck.home"));
         PlantedRun run = new PlantedRun(home, 1, System.out);
         List<PlantedBug> bugs = PlantedBug.all(home.resolve("testing/raft-testkit/src/planted"));
         assertTrue(bugs.size() >= 12, () -> "only " + bugs.size());
@@ -57,7 +57,7 @@ class PlantedBugTest {
 
     @Test
     void loadedBugRunsApartFromTheRealCode() throws IOException {
-        PlantedRun run = new PlantedRun(Path.of("").toAbsolutePath().getParent(), 1, System.out);
+        PlantedRun run = new PlantedRun(Path.of(System.getProperty("huck.home")), 1, System.out);
         String violation =
                 run.plant("vote-not-persisted").run(RunSpec.of(1), null).get(0);
         assertTrue(violation.contains("votes are durable"), violation);
@@ -65,7 +65,7 @@ class PlantedBugTest {
 
     @Test
     void searchOfAllOrdersFindsWhatIsPlanted() throws IOException {
-        PlantedSearch search = new PlantedSearch(Path.of("").toAbsolutePath().getParent(), System.out);
+        PlantedSearch search = new PlantedSearch(Path.of(System.getProperty("huck.home")), System.out);
         for (String bug : List.of("vote-not-persisted", "commit-old-term", "learner-counted", "no-log-matching")) {
             assertTrue(search.run(bug), bug);
         }
