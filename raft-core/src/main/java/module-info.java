@@ -11,39 +11,39 @@ module dev.huck.raft.core {
     requires org.slf4j;
     requires static org.jspecify;
 
-    exports dev.huck.raft.core.check to
+    exports dev.huck.raft.core.consensus.invariant to
             dev.huck.raft.testkit;
-    exports dev.huck.raft.core.cluster to
+    exports dev.huck.raft.core.model.cluster to
             dev.huck.raft.testkit;
     exports dev.huck.raft.core.consensus to
             dev.huck.raft.testkit;
-    exports dev.huck.raft.core.contract to
+    exports dev.huck.raft.core.engine to
             dev.huck.raft.testkit;
-    exports dev.huck.raft.core.entry to
+    exports dev.huck.raft.core.model.entry to
             dev.huck.raft.testkit;
-    exports dev.huck.raft.core.env to
+    exports dev.huck.raft.core.platform.env to
             dev.huck.raft.testkit;
-    exports dev.huck.raft.core.host to
+    exports dev.huck.raft.core.platform.jvm to
             dev.huck.raft.testkit;
-    exports dev.huck.raft.core.memory to
+    exports dev.huck.raft.core.platform.memory to
             dev.huck.raft.testkit;
-    exports dev.huck.raft.core.message to
+    exports dev.huck.raft.core.model.message to
             dev.huck.raft.testkit;
     exports dev.huck.raft.core.node to
             dev.huck.raft.testkit;
-    exports dev.huck.raft.core.storage to
+    exports dev.huck.raft.core.platform.storage to
             dev.huck.raft.testkit;
-    exports dev.huck.raft.core.watch to
+    exports dev.huck.raft.core.replica.monitor to
             dev.huck.raft.testkit;
-    exports dev.huck.raft.core.wire to
+    exports dev.huck.raft.core.replica.wire to
             dev.huck.raft.testkit;
 
     // The testkit's exhaustive search reads the fields of the consensus state by reflection.
-    opens dev.huck.raft.core.cluster to
+    opens dev.huck.raft.core.model.cluster to
             dev.huck.raft.testkit;
     opens dev.huck.raft.core.consensus to
             dev.huck.raft.testkit;
-    opens dev.huck.raft.core.message to
+    opens dev.huck.raft.core.model.message to
             dev.huck.raft.testkit;
 
     uses dev.huck.raft.api.spi.DiscoveryProvider;
@@ -54,5 +54,5 @@ module dev.huck.raft.core {
     provides dev.huck.raft.api.spi.Engine with
             dev.huck.raft.core.node.RaftEngine;
     provides dev.huck.raft.api.spi.LogStoreProvider with
-            dev.huck.raft.core.memory.MemoryLogStoreProvider;
+            dev.huck.raft.core.platform.memory.MemoryLogStoreProvider;
 }

@@ -22,5 +22,5 @@ module dev.huck.service.http {
             dev.huck.service.http.server.HttpProtocol;
     provides dev.huck.service.http.ResourceProvider with
             dev.huck.service.http.operations.OperationsResources,
-            dev.huck.service.http.page.PageResources;
+            dev.huck.service.http.page.StatusPageResources;
 }

@@ -1,11 +1,11 @@
 package dev.huck.bench;
 
-import dev.huck.bench.cluster.ClusterCommand;
-import dev.huck.bench.etcd.EtcdCommand;
-import dev.huck.bench.load.LoadCommand;
-import dev.huck.bench.report.CheckCommand;
-import dev.huck.bench.scenarios.ScenariosCommand;
-import dev.huck.bench.streams.StreamsCommand;
+import dev.huck.bench.cluster.ClusterBenchCommand;
+import dev.huck.bench.etcd.EtcdBenchCommand;
+import dev.huck.bench.load.GenerateLoadCommand;
+import dev.huck.bench.report.RegressionCheckCommand;
+import dev.huck.bench.scenarios.ScenarioBenchCommand;
+import dev.huck.bench.streams.EventStreamBenchCommand;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
@@ -21,13 +21,13 @@ import picocli.CommandLine.Command;
             "Compares Huck with other Raft libraries: huck-bench peers --help"
         },
         subcommands = {
-            LogCommand.class,
-            LoadCommand.class,
-            ClusterCommand.class,
-            ScenariosCommand.class,
-            StreamsCommand.class,
-            EtcdCommand.class,
-            CheckCommand.class
+            LogBenchCommand.class,
+            GenerateLoadCommand.class,
+            ClusterBenchCommand.class,
+            ScenarioBenchCommand.class,
+            EventStreamBenchCommand.class,
+            EtcdBenchCommand.class,
+            RegressionCheckCommand.class
         })
 public final class HuckBench {
     private static final String LOGGING = "logback.configurationFile";

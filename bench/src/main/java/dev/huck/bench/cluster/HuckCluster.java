@@ -1,7 +1,7 @@
 package dev.huck.bench.cluster;
 
-import dev.huck.bench.load.Question;
-import dev.huck.bench.load.Watch;
+import dev.huck.bench.load.OneShotClient;
+import dev.huck.bench.load.ResourceMonitor;
 import dev.huck.harness.Await;
 import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
@@ -11,14 +11,14 @@ import java.util.Collections;
 import java.util.List;
 
 /** A cluster of Huck nodes, each started as a process by the launcher script. */
-public final class HuckCluster implements Server {
+public final class HuckCluster implements ServerUnderTest {
     private final ChildProcesses children;
-    private final Launcher launcher;
+    private final NodeLauncher launcher;
     private final Path folder;
     private final List<String> options;
-    private final List<HuckNode> nodes = new ArrayList<>();
+    private final List<HuckNodeProcess> nodes = new ArrayList<>();
     private final List<Path> gcLogs = new ArrayList<>();
-    private int made;
+    private int startedNodes;
 
     /**
      * Starts the nodes and waits until they form a cluster.
@@ -27,7 +27,7 @@ public final class HuckCluster implements Server {
      * @param size number of nodes
      * @param options the command-line options of each node
      */
-    public HuckCluster(ChildProcesses children, Launcher launcher, Path folder, int size, List<String> options)
+    public HuckCluster(ChildProcesses children, NodeLauncher launcher, Path folder, int size, List<String> options)
             throws IOException {
         this.children = children;
         this.launcher = launcher;
@@ -37,10 +37,10 @@ public final class HuckCluster implements Server {
             while (nodes.size() < size) {
                 add();
             }
-            for (HuckNode node : nodes) {
+            for (HuckNodeProcess node : nodes) {
                 node.awaitListening();
             }
-            Await.retrying("cluster of " + size, () -> isWhole() ? this : null);
+            Await.retrying("cluster of " + size, () -> hasLeaderAndAllVoters() ? this : null);
         } catch (IOException e) {
             close();
             throw e;
@@ -48,32 +48,32 @@ public final class HuckCluster implements Server {
     }
 
     /** Starts another node that joins the cluster, without waiting for the join. */
-    public HuckNode add() throws IOException {
+    public HuckNodeProcess add() throws IOException {
         List<String> all = new ArrayList<>(options);
         if (!nodes.isEmpty()) {
             all.addAll(List.of("--join", nodes.get(0).plainAddress()));
         }
-        HuckNode node = new HuckNode(children, launcher, folder.resolve("" + ++made), all);
+        HuckNodeProcess node = new HuckNodeProcess(children, launcher, folder.resolve("" + ++startedNodes), all);
         nodes.add(node);
         return node;
     }
 
     /** Whether the cluster has a leader and all other nodes are voting followers. */
-    public boolean isWhole() throws IOException {
-        List<String> members = Question.ask(nodes.get(0).address(), "RAFTPEERS");
+    public boolean hasLeaderAndAllVoters() throws IOException {
+        List<String> members = OneShotClient.call(nodes.get(0).address(), "RAFTPEERS");
         return Collections.frequency(members, "Leader") == 1
                 && Collections.frequency(members, "Follower") == nodes.size() - 1;
     }
 
     /** Removes a node from the cluster and stops it. */
-    public void remove(HuckNode node) throws IOException {
-        Question.ask(address(), "RAFTREMOVEPEER", node.plainAddress());
+    public void remove(HuckNodeProcess node) throws IOException {
+        OneShotClient.call(address(), "RAFTREMOVEPEER", node.plainAddress());
         nodes.remove(node);
         node.close();
     }
 
     /** The current leader. */
-    public HuckNode leader() throws IOException {
+    public HuckNodeProcess leader() throws IOException {
         String address = address();
         return nodes.stream()
                 .filter(node -> node.address().equals(address))
@@ -82,43 +82,44 @@ public final class HuckCluster implements Server {
     }
 
     /** Returns a follower other than the first node, which is the node that is asked for the leader's address. */
-    public HuckNode follower() throws IOException {
-        HuckNode last = nodes.get(nodes.size() - 1);
+    public HuckNodeProcess follower() throws IOException {
+        HuckNodeProcess last = nodes.get(nodes.size() - 1);
         return last == leader() ? nodes.get(nodes.size() - 2) : last;
     }
 
     @Override
     public String address() throws IOException {
-        String plain = Await.retrying("leader", () -> Question.ask(nodes.get(0).address(), "RAFTLEADER").stream()
-                .filter(line -> !line.isEmpty())
-                .findFirst()
-                .orElse(null));
+        String plain =
+                Await.retrying("leader", () -> OneShotClient.call(nodes.get(0).address(), "RAFTLEADER").stream()
+                        .filter(line -> !line.isEmpty())
+                        .findFirst()
+                        .orElse(null));
         return nodes.stream()
                 .filter(node -> node.plainAddress().equals(plain))
                 .findFirst()
-                .map(HuckNode::address)
+                .map(HuckNodeProcess::address)
                 .orElse(plain);
     }
 
     /** Returns the addresses of all nodes. */
     public List<String> addresses() {
-        return nodes.stream().map(HuckNode::address).toList();
+        return nodes.stream().map(HuckNodeProcess::address).toList();
     }
 
     /** Makes later resource monitors include garbage collection pauses, if this JDK has {@code jcmd}. */
-    void logPauses() throws IOException {
-        for (HuckNode node : nodes) {
-            node.logPauses().ifPresent(gcLogs::add);
+    void enableGcLogs() throws IOException {
+        for (HuckNodeProcess node : nodes) {
+            node.enableGcLog().ifPresent(gcLogs::add);
         }
     }
 
     @Override
-    public Watch watch() throws IOException {
-        return new Watch(nodes.stream().map(HuckNode::pid).toList(), gcLogs);
+    public ResourceMonitor resourceMonitor() throws IOException {
+        return new ResourceMonitor(nodes.stream().map(HuckNodeProcess::pid).toList(), gcLogs);
     }
 
     @Override
     public void close() {
-        nodes.forEach(HuckNode::close);
+        nodes.forEach(HuckNodeProcess::close);
     }
 }

@@ -1,8 +1,8 @@
 package dev.huck.bench.etcd;
 
-import dev.huck.bench.cluster.Machine;
-import dev.huck.bench.cluster.Server;
-import dev.huck.bench.load.Watch;
+import dev.huck.bench.cluster.BenchmarkHost;
+import dev.huck.bench.cluster.ServerUnderTest;
+import dev.huck.bench.load.ResourceMonitor;
 import dev.huck.harness.Await;
 import dev.huck.harness.ChildProcesses;
 import java.io.IOException;
@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of etcd processes with default settings. */
-final class EtcdCluster implements Server {
+final class EtcdCluster implements ServerUnderTest {
     private final ChildProcesses children;
     private final List<Process> members = new ArrayList<>();
     private final List<String> addresses;
@@ -33,7 +33,7 @@ final class EtcdCluster implements Server {
      */
     EtcdCluster(ChildProcesses children, String program, Path folder, int size) throws IOException {
         this.children = children;
-        List<Integer> ports = Machine.freePorts(2 * size);
+        List<Integer> ports = BenchmarkHost.freePorts(2 * size);
         addresses =
                 ports.subList(0, size).stream().map(port -> "127.0.0.1:" + port).toList();
         String all = IntStream.range(0, size)
@@ -102,12 +102,12 @@ final class EtcdCluster implements Server {
     }
 
     @Override
-    public Watch watch() throws IOException {
-        return new Watch(members.stream().map(Process::pid).toList(), List.of());
+    public ResourceMonitor resourceMonitor() throws IOException {
+        return new ResourceMonitor(members.stream().map(Process::pid).toList(), List.of());
     }
 
     @Override
     public void close() {
-        List.copyOf(members).forEach(children::end);
+        List.copyOf(members).forEach(children::kill);
     }
 }

@@ -15,13 +15,13 @@ import org.jspecify.annotations.Nullable;
  *     its latency
  */
 public record LoadResult(
-        Load load,
+        LoadSpec load,
         double perSecond,
         Latency latency,
         long errors,
         @Nullable String firstError,
         long unanswered,
-        Usage usage) {
+        ResourceUsage usage) {
 
     /** Latency percentiles, in microseconds. */
     public record Latency(double p50, double p90, double p99, double p999, double max) {
@@ -54,7 +54,7 @@ public record LoadResult(
             line.append("; unanswered: ").append(unanswered);
         }
         line.append(String.format(Locale.ROOT, "; CPU µs/operation: generator %.2f", usage.generatorMicros()));
-        for (ProcessUse server : usage.servers()) {
+        for (ProcessResourceUsage server : usage.servers()) {
             line.append(String.format(
                     Locale.ROOT,
                     ", %d %.2f (%.0f MB, %.0f anonymous)",

@@ -1,57 +1,57 @@
 package dev.huck.example.clone;
 
-import dev.huck.example.clone.common.Arguments;
-import dev.huck.example.clone.common.Redelivery;
-import dev.huck.example.clone.data.Database;
-import dev.huck.example.clone.data.Dump;
-import dev.huck.example.clone.data.Queues;
-import dev.huck.example.clone.data.Upgrade;
-import dev.huck.example.clone.dumps.RdbCommands;
-import dev.huck.example.clone.dumps.RdbExport;
-import dev.huck.example.clone.dumps.RdbImport;
-import dev.huck.example.clone.dumps.RdbProgress;
-import dev.huck.example.clone.geo.GeoMembers;
-import dev.huck.example.clone.geo.GeoSearch;
-import dev.huck.example.clone.hashes.Hashes;
-import dev.huck.example.clone.keys.Copies;
-import dev.huck.example.clone.keys.Databases;
-import dev.huck.example.clone.keys.Expiry;
-import dev.huck.example.clone.keys.Inspection;
-import dev.huck.example.clone.keys.KeyEvents;
-import dev.huck.example.clone.keys.Keyspace;
-import dev.huck.example.clone.keys.Scan;
-import dev.huck.example.clone.keys.Sort;
-import dev.huck.example.clone.lists.ListMoves;
-import dev.huck.example.clone.lists.ListPositions;
-import dev.huck.example.clone.lists.Lists;
-import dev.huck.example.clone.memory.Eviction;
-import dev.huck.example.clone.memory.Growth;
-import dev.huck.example.clone.memory.HeapSize;
-import dev.huck.example.clone.memory.Memory;
-import dev.huck.example.clone.scripts.ScriptSupport;
-import dev.huck.example.clone.scripts.Scripts;
-import dev.huck.example.clone.sets.SetMath;
-import dev.huck.example.clone.sets.Sets;
-import dev.huck.example.clone.sorted.SortedSetMath;
-import dev.huck.example.clone.sorted.SortedSetPops;
-import dev.huck.example.clone.sorted.SortedSetRanges;
-import dev.huck.example.clone.sorted.SortedSets;
-import dev.huck.example.clone.streams.StreamClaims;
-import dev.huck.example.clone.streams.StreamGroupReads;
-import dev.huck.example.clone.streams.StreamGroups;
-import dev.huck.example.clone.streams.StreamInfo;
-import dev.huck.example.clone.streams.StreamPending;
-import dev.huck.example.clone.streams.StreamReads;
-import dev.huck.example.clone.streams.Streams;
-import dev.huck.example.clone.strings.BitFields;
-import dev.huck.example.clone.strings.Bits;
-import dev.huck.example.clone.strings.CommonSubsequence;
-import dev.huck.example.clone.strings.Counters;
-import dev.huck.example.clone.strings.HyperLogLogs;
-import dev.huck.example.clone.strings.Strings;
-import dev.huck.example.clone.strings.Substrings;
-import dev.huck.example.clone.transactions.InDatabase;
-import dev.huck.example.clone.transactions.Transactions;
+import dev.huck.example.clone.command.blocking.PopRedelivery;
+import dev.huck.example.clone.command.dump.DumpRestoreCommands;
+import dev.huck.example.clone.command.dump.ImportCommands;
+import dev.huck.example.clone.command.dump.ImportProgress;
+import dev.huck.example.clone.command.dump.SyncCommand;
+import dev.huck.example.clone.command.geo.GeoCommands;
+import dev.huck.example.clone.command.geo.GeoSearchCommands;
+import dev.huck.example.clone.command.hash.HashCommands;
+import dev.huck.example.clone.command.key.DatabaseCommands;
+import dev.huck.example.clone.command.key.ExpiryCommands;
+import dev.huck.example.clone.command.key.KeyspaceCommands;
+import dev.huck.example.clone.command.key.KeyspaceEventNames;
+import dev.huck.example.clone.command.key.ObjectCommands;
+import dev.huck.example.clone.command.key.RenameCopyCommands;
+import dev.huck.example.clone.command.key.ScanCommands;
+import dev.huck.example.clone.command.key.SortCommand;
+import dev.huck.example.clone.command.list.ListCommands;
+import dev.huck.example.clone.command.list.ListIndexCommands;
+import dev.huck.example.clone.command.list.ListMoveAndPopCommands;
+import dev.huck.example.clone.command.memory.HeapSizeReporter;
+import dev.huck.example.clone.command.memory.KeyEvictor;
+import dev.huck.example.clone.command.memory.MemoryUsageCommand;
+import dev.huck.example.clone.command.memory.WriteGrowthLimiter;
+import dev.huck.example.clone.command.script.ScriptCommands;
+import dev.huck.example.clone.command.script.ScriptEngineLoader;
+import dev.huck.example.clone.command.set.SetAlgebraCommands;
+import dev.huck.example.clone.command.set.SetCommands;
+import dev.huck.example.clone.command.stream.PendingEntryCommands;
+import dev.huck.example.clone.command.stream.StreamClaimCommands;
+import dev.huck.example.clone.command.stream.StreamCommands;
+import dev.huck.example.clone.command.stream.XgroupCommands;
+import dev.huck.example.clone.command.stream.XinfoCommands;
+import dev.huck.example.clone.command.stream.XreadCommand;
+import dev.huck.example.clone.command.stream.XreadgroupCommand;
+import dev.huck.example.clone.command.string.BitfieldCommands;
+import dev.huck.example.clone.command.string.BitmapCommands;
+import dev.huck.example.clone.command.string.CounterCommands;
+import dev.huck.example.clone.command.string.HyperLogLogCommands;
+import dev.huck.example.clone.command.string.LcsCommand;
+import dev.huck.example.clone.command.string.StringCommands;
+import dev.huck.example.clone.command.string.SubstringCommands;
+import dev.huck.example.clone.command.support.NumericArguments;
+import dev.huck.example.clone.command.transaction.SelectedDatabaseApplier;
+import dev.huck.example.clone.command.transaction.TransactionCommands;
+import dev.huck.example.clone.command.zset.SortedSetAlgebraCommands;
+import dev.huck.example.clone.command.zset.SortedSetCommands;
+import dev.huck.example.clone.command.zset.SortedSetPopCommands;
+import dev.huck.example.clone.command.zset.SortedSetRangeCommands;
+import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.ReadyKeys;
+import dev.huck.example.clone.store.SnapshotFormat;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -68,20 +68,20 @@ import java.util.Map;
 
 /** The state machine of the Redis clone: the keys, their values and the Redis commands that work on them. */
 public final class CloneMachine implements Machine {
-    private final Upgrade upgrade = new Upgrade();
+    private final CommandVersionGate versionGate = new CommandVersionGate();
     private final Database database;
-    private final Transactions transactions;
-    private final Scripts scripts;
-    private final Eviction eviction;
-    private final Redelivery redelivery;
-    private final HeapSize heapSize;
-    private final RdbImport imports;
-    private final RdbExport exports;
+    private final TransactionCommands transactions;
+    private final ScriptCommands scripts;
+    private final KeyEvictor eviction;
+    private final PopRedelivery redelivery;
+    private final HeapSizeReporter heapSize;
+    private final ImportCommands imports;
+    private final SyncCommand exports;
     private final CommandTable commands;
 
     /** Creates an empty state machine that does not depend on the heap size of this process. */
     public CloneMachine() {
-        this(HeapSize.UNKNOWN);
+        this(HeapSizeReporter.UNKNOWN);
     }
 
     /**
@@ -90,60 +90,63 @@ public final class CloneMachine implements Machine {
      * @param heap the heap size of this process, in bytes
      */
     public CloneMachine(long heap) {
-        database = new Database(upgrade);
-        Queues queues = new Queues(database);
-        eviction = new Eviction(database);
-        transactions = new Transactions(database, queues, eviction);
-        scripts = new Scripts(database, queues, eviction);
-        imports = new RdbImport(database, queues, scripts);
-        exports = new RdbExport(database, scripts);
-        redelivery = new Redelivery(database);
-        Growth growth = new Growth(database);
-        commands = table(queues, growth);
-        heapSize = new HeapSize(database, commands, heap, System::nanoTime);
-        growth.consistOf(commands);
-        imports.consistOf(commands);
-        eviction.consistOf(commands);
-        transactions.consistOf(commands);
-        scripts.consistOf(commands);
-        redelivery.consistOf(commands);
+        database = new Database(versionGate);
+        ReadyKeys readyKeys = new ReadyKeys(database);
+        eviction = new KeyEvictor(database);
+        transactions = new TransactionCommands(database, readyKeys, eviction);
+        scripts = new ScriptCommands(database, readyKeys, eviction);
+        imports = new ImportCommands(database, readyKeys, scripts);
+        exports = new SyncCommand(database, scripts);
+        redelivery = new PopRedelivery(database);
+        WriteGrowthLimiter growth = new WriteGrowthLimiter(database);
+        commands = table(readyKeys, growth);
+        heapSize = new HeapSizeReporter(database, commands, heap, System::nanoTime);
+        growth.setCommandTable(commands);
+        imports.setCommandTable(commands);
+        eviction.setCommandTable(commands);
+        transactions.setCommandTable(commands);
+        scripts.setCommandTable(commands);
+        redelivery.setCommandTable(commands);
     }
 
     @Override
     public void command(Applier applier, Command command) {
         Caller caller = applier.caller();
-        if (InDatabase.isWrapper(command)) {
-            upgrade.route(caller);
-            Command inner = InDatabase.unwrap(commands, command);
-            int number = Arguments.database(command, 0);
-            commands.dispatch(new InDatabase(applier, database, commands, upgrade, number, command), inner);
+        if (SelectedDatabaseApplier.isWrapper(command)) {
+            versionGate.rejectIfOldMembers(caller);
+            Command inner = SelectedDatabaseApplier.unwrap(commands, command);
+            int number = NumericArguments.database(command, 0);
+            commands.dispatch(
+                    new SelectedDatabaseApplier(applier, database, commands, versionGate, number, command), inner);
         } else if (caller.database() == 0) {
             handle(applier, command);
         } else {
-            handle(new InDatabase(applier, database, commands, upgrade, caller.database(), null), command);
+            handle(
+                    new SelectedDatabaseApplier(applier, database, commands, versionGate, caller.database(), null),
+                    command);
         }
     }
 
     private void handle(Applier applier, Command command) {
-        heapSize.before(applier.caller(), command);
+        heapSize.beforeCommand(applier.caller(), command);
         try {
             scripts.route(applier, command);
         } catch (CommandException e) {
-            Transactions.refused(applier.caller());
+            TransactionCommands.onCommandRefused(applier.caller());
             throw e;
         }
         if (!transactions.route(applier, command)
-                && !StreamReads.route(applier, command)
-                && !Scripts.replace(applier, command)
+                && !XreadCommand.route(applier, command)
+                && !ScriptCommands.attachUser(applier, command)
                 && !imports.route(applier, command)
                 && !exports.route(applier, command)) {
-            upgrade.dispatch(commands, applier, command);
+            versionGate.dispatch(commands, applier, command);
         }
     }
 
     @Override
     public void refused(Caller caller) {
-        Transactions.refused(caller);
+        TransactionCommands.onCommandRefused(caller);
     }
 
     @Override
@@ -157,15 +160,15 @@ public final class CloneMachine implements Machine {
      */
     @Override
     public Snapshot snapshot() {
-        Database.Image image = database.capture();
-        Scripts.Image known = scripts.capture();
-        RdbProgress progress = imports.capture();
-        Redelivery.Image unconfirmed = redelivery.capture();
+        Database.CapturedDatabases image = database.capture();
+        ScriptCommands.CapturedScripts known = scripts.capture();
+        ImportProgress progress = imports.capture();
+        PopRedelivery.CapturedPops unconfirmed = redelivery.capture();
         return new Snapshot() {
             @Override
             public void writeTo(DataOutput out) throws IOException {
-                Dump.write(image, out);
-                known.write(out, progress.isOn() || !unconfirmed.isEmpty());
+                SnapshotFormat.write(image, out);
+                known.write(out, progress.isActive() || !unconfirmed.isEmpty());
                 progress.write(out, !unconfirmed.isEmpty());
                 unconfirmed.write(out);
             }
@@ -179,7 +182,7 @@ public final class CloneMachine implements Machine {
 
     @Override
     public void restore(DataInput in) throws IOException {
-        Dump.read(in, database);
+        SnapshotFormat.read(in, database);
         scripts.restore(in);
         imports.restore(in);
         redelivery.restore(in);
@@ -200,7 +203,7 @@ public final class CloneMachine implements Machine {
         if (eviction.isDue()) {
             return 0;
         }
-        return imports.isOn() ? Long.MAX_VALUE : Math.min(database.nextTick(), redelivery.nextTick());
+        return imports.isActive() ? Long.MAX_VALUE : Math.min(database.nextTick(), redelivery.nextTick());
     }
 
     @Override
@@ -216,7 +219,7 @@ public final class CloneMachine implements Machine {
     /** Removes expired keys, evicts keys above {@code maxmemory}, and pushes back the elements of unconfirmed pops. */
     @Override
     public void tick(WriteContext context) throws IOException {
-        if (!imports.isOn()) {
+        if (!imports.isActive()) {
             database.tick(context);
             redelivery.tick(context);
         }
@@ -225,64 +228,68 @@ public final class CloneMachine implements Machine {
 
     @Override
     public VersionRange versions() {
-        return new VersionRange(1, ScriptSupport.isThere() ? Upgrade.SCRIPTS : Upgrade.NEWEST);
+        return new VersionRange(
+                1,
+                ScriptEngineLoader.isAvailable()
+                        ? CommandVersionGate.SCRIPTS_VERSION
+                        : CommandVersionGate.CURRENT_VERSION);
     }
 
     @Override
     public Map<String, Map<String, String>> info() {
-        return Figures.of(database, eviction, scripts, redelivery);
+        return InfoSections.of(database, eviction, scripts, redelivery);
     }
 
-    private CommandTable table(Queues queues, Growth growth) {
+    private CommandTable table(ReadyKeys readyKeys, WriteGrowthLimiter growth) {
         CommandTable.Builder table = CommandTable.builder()
-                .around(handler -> imports.around(
-                        eviction.around(growth.around(database.notifications().around(handler, KeyEvents::new)))));
-        new Databases(database, queues).declare(table);
-        InDatabase.declare(table);
+                .around(handler -> imports.around(eviction.around(
+                        growth.around(database.notifications().around(handler, KeyspaceEventNames::new)))));
+        new DatabaseCommands(database, readyKeys).declare(table);
+        SelectedDatabaseApplier.declare(table);
         eviction.declare(table);
         redelivery.declare(table);
-        new Strings(database).declare(table);
-        new Substrings(database).declare(table);
-        new CommonSubsequence(database).declare(table);
-        new Counters(database).declare(table);
-        new Bits(database).declare(table);
-        new BitFields(database).declare(table);
-        new HyperLogLogs(database).declare(table);
-        new Keyspace(database, redelivery).declare(table);
-        new Expiry(database).declare(table);
-        new Scan(database).declare(table);
-        new Copies(database, queues).declare(table);
-        new Sort(database, queues).declare(table);
-        Lists lists = new Lists(database, queues);
+        new StringCommands(database).declare(table);
+        new SubstringCommands(database).declare(table);
+        new LcsCommand(database).declare(table);
+        new CounterCommands(database).declare(table);
+        new BitmapCommands(database).declare(table);
+        new BitfieldCommands(database).declare(table);
+        new HyperLogLogCommands(database).declare(table);
+        new KeyspaceCommands(database, redelivery).declare(table);
+        new ExpiryCommands(database).declare(table);
+        new ScanCommands(database).declare(table);
+        new RenameCopyCommands(database, readyKeys).declare(table);
+        new SortCommand(database, readyKeys).declare(table);
+        ListCommands lists = new ListCommands(database, readyKeys);
         lists.declare(table);
-        new ListMoves(database, lists, queues, redelivery).declare(table);
-        new ListPositions(database, lists).declare(table);
-        new Hashes(database).declare(table);
-        new Sets(database).declare(table);
-        new SetMath(database).declare(table);
-        SortedSets sorted = new SortedSets(database, queues);
+        new ListMoveAndPopCommands(database, lists, readyKeys, redelivery).declare(table);
+        new ListIndexCommands(database, lists).declare(table);
+        new HashCommands(database).declare(table);
+        new SetCommands(database).declare(table);
+        new SetAlgebraCommands(database).declare(table);
+        SortedSetCommands sorted = new SortedSetCommands(database, readyKeys);
         sorted.declare(table);
-        new SortedSetRanges(database, sorted).declare(table);
-        new SortedSetPops(database, sorted, queues, redelivery).declare(table);
-        new SortedSetMath(database, sorted).declare(table);
-        new GeoMembers(database, sorted).declare(table);
-        new GeoSearch(database, sorted).declare(table);
-        Streams streams = new Streams(database, queues);
+        new SortedSetRangeCommands(database, sorted).declare(table);
+        new SortedSetPopCommands(database, sorted, readyKeys, redelivery).declare(table);
+        new SortedSetAlgebraCommands(database, sorted).declare(table);
+        new GeoCommands(database, sorted).declare(table);
+        new GeoSearchCommands(database, sorted).declare(table);
+        StreamCommands streams = new StreamCommands(database, readyKeys);
         streams.declare(table);
-        StreamGroups groups = new StreamGroups(database, streams, queues);
+        XgroupCommands groups = new XgroupCommands(database, streams, readyKeys);
         groups.declare(table);
-        new StreamReads(database, streams, queues).declare(table);
-        new StreamGroupReads(database, streams, groups, queues).declare(table);
-        new StreamPending(streams).declare(table);
-        new StreamClaims(streams, groups).declare(table);
-        new StreamInfo(streams).declare(table);
+        new XreadCommand(database, streams, readyKeys).declare(table);
+        new XreadgroupCommand(database, streams, groups, readyKeys).declare(table);
+        new PendingEntryCommands(streams).declare(table);
+        new StreamClaimCommands(streams, groups).declare(table);
+        new XinfoCommands(streams).declare(table);
         transactions.declare(table);
         scripts.declare(table);
-        new Memory(database).declare(table);
-        new Inspection(database).declare(table);
-        new RdbCommands(database, queues).declare(table);
+        new MemoryUsageCommand(database).declare(table);
+        new ObjectCommands(database).declare(table);
+        new DumpRestoreCommands(database, readyKeys).declare(table);
         imports.declare(table);
-        RdbExport.declare(table);
+        SyncCommand.declare(table);
         return table.build();
     }
 }

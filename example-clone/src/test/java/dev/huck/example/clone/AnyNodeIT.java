@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
-import dev.huck.harness.Programs;
-import dev.huck.harness.Wire;
+import dev.huck.harness.RequiredPrograms;
+import dev.huck.harness.RespTestClient;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.StatefulRedisConnection;
 import java.io.IOException;
@@ -39,11 +39,11 @@ class AnyNodeIT {
 
     @BeforeAll
     static void createCluster(@TempDir Path folder) {
-        shared = ClusterProcesses.steady(folder);
+        shared = ClusterProcesses.withStableLeader(folder);
     }
 
     private ClusterProcesses threeNodes(String... options) throws Exception {
-        ClusterProcesses cluster = ClusterProcesses.steady(folder, options);
+        ClusterProcesses cluster = ClusterProcesses.withStableLeader(folder, options);
         try {
             return cluster.grow(3);
         } catch (Exception | AssertionError e) {
@@ -57,8 +57,8 @@ class AnyNodeIT {
     }
 
     @Test
-    void redisCliWorksInAllItsWaysAtANodeThatDoesNotLead() throws Exception {
-        Programs.require("redis-cli");
+    void redisCliWorksInEveryModeAgainstAFollower() throws Exception {
+        RequiredPrograms.require("redis-cli");
         SharedCluster.reset(shared);
         String port = "" + follower(shared).port();
         assertEquals("OK\n", cli("", port, "SET", "a", "1"));
@@ -73,7 +73,7 @@ class AnyNodeIT {
 
     /** Commands that arrive at any node during a leadership transfer are delayed instead of failing. */
     @Test
-    void nobodySeesAHandOver() throws Exception {
+    void clientsSeeNoErrorDuringLeadershipTransfer() throws Exception {
         SharedCluster.reset(shared);
         AtomicBoolean stopped = new AtomicBoolean();
         ExecutorService threads = Executors.newCachedThreadPool();
@@ -102,7 +102,7 @@ class AnyNodeIT {
     /** Sends pipelined increments, so that the order of the replies is checked too. */
     private static long increments(NodeProcess node, AtomicBoolean stopped) throws IOException {
         long done = 0;
-        try (Wire wire = new Wire(node.port())) {
+        try (RespTestClient wire = new RespTestClient(node.port())) {
             while (!stopped.get()) {
                 long last = 0;
                 for (int i = 0; i < 4; i++) {
@@ -121,7 +121,7 @@ class AnyNodeIT {
 
     @Test
     @Tag("ci")
-    void lettuceLeavesANodeThatIsStoppedWithoutAnError() throws Exception {
+    void lettuceReconnectsWithoutErrorWhenItsNodeShutsDown() throws Exception {
         NodeProcess leader = SharedCluster.reset(shared);
         RedisClient client = RedisClient.create("redis://127.0.0.1:" + leader.port());
         ExecutorService threads = Executors.newSingleThreadExecutor();
@@ -140,13 +140,14 @@ class AnyNodeIT {
 
     @Test
     @Tag("ci")
-    void clientsOfRedisClusterAreToldTheSlotAndWhichNodeIsDead() throws Exception {
-        Programs.require("redis-cli");
+    void redisClusterClientsGetMovedRedirectsAndSeeDeadNodes() throws Exception {
+        RequiredPrograms.require("redis-cli");
         try (ClusterProcesses cluster = threeNodes("--redirect", "moved")) {
             NodeProcess leader = cluster.awaitLeader();
             NodeProcess follower = follower(cluster);
-            assertEquals(new Wire.Failure("MOVED 15495 " + leader.address()), follower.ask("SET", "a", "1"));
-            assertEquals(new Wire.Failure("MOVED 15495 " + leader.address()), follower.ask("GET", "x{a}"));
+            assertEquals(
+                    new RespTestClient.ErrorReply("MOVED 15495 " + leader.address()), follower.ask("SET", "a", "1"));
+            assertEquals(new RespTestClient.ErrorReply("MOVED 15495 " + leader.address()), follower.ask("GET", "x{a}"));
             assertEquals("OK\n", cli("", "" + follower.port(), "-c", "SET", "a", "1"));
 
             NodeProcess dead = cluster.others(leader).get(1);
@@ -160,18 +161,18 @@ class AnyNodeIT {
 
     @Test
     @Tag("ci")
-    void clientsOfSentinelAreSentAwayWhenTheirNodeNoLongerLeads() throws Exception {
+    void sentinelClientsAreDisconnectedWhenTheirNodeLosesLeadership() throws Exception {
         try (ClusterProcesses cluster = threeNodes("--redirect", "sentinel")) {
             NodeProcess leader = cluster.awaitLeader();
             assertEquals(
-                    new Wire.Failure("READONLY You can't write against a read only replica."),
+                    new RespTestClient.ErrorReply("READONLY You can't write against a read only replica."),
                     follower(cluster).ask("SET", "a", "1"));
-            try (Wire client = new Wire(leader.port());
-                    Wire listener = new Wire(leader.port())) {
+            try (RespTestClient client = new RespTestClient(leader.port());
+                    RespTestClient listener = new RespTestClient(leader.port())) {
                 assertEquals("OK", client.call("SET", "a", "1"));
                 assertEquals(List.of("subscribe", "+switch-master", 1L), listener.call("SUBSCRIBE", "+switch-master"));
                 leader.ask("RAFT", "TRANSFER");
-                assertEquals("", client.rest());
+                assertEquals("", client.readUntilClosed());
                 List<?> message = (List<?>) listener.receive();
                 NodeProcess next = cluster.awaitLeader();
                 assertNotEquals(leader, next);

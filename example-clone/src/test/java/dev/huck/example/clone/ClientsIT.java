@@ -11,7 +11,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
-import dev.huck.harness.Programs;
+import dev.huck.harness.RequiredPrograms;
 import io.lettuce.core.ScanArgs;
 import io.lettuce.core.ScanIterator;
 import io.lettuce.core.SetArgs;
@@ -46,12 +46,12 @@ class ClientsIT {
     private static ClusterProcesses cluster;
     private static NodeProcess node;
 
-    private final ListAppender<ILoggingEvent> complaints = new ListAppender<>();
+    private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
     private final Logger root = (Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
 
     @BeforeAll
     static void start() throws Exception {
-        cluster = ClusterProcesses.steady(folder);
+        cluster = ClusterProcesses.withStableLeader(folder);
         node = cluster.grow(3).awaitLeader();
     }
 
@@ -63,16 +63,16 @@ class ClientsIT {
     @BeforeEach
     void listen() {
         root.setLevel(Level.WARN);
-        complaints.start();
-        root.addAppender(complaints);
+        warnings.start();
+        root.addAppender(warnings);
     }
 
     @AfterEach
-    void nobodyComplained() {
-        root.detachAppender(complaints);
+    void assertNoWarningsLogged() {
+        root.detachAppender(warnings);
         assertEquals(
                 List.of(),
-                complaints.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
+                warnings.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
     }
 
     @Test
@@ -88,7 +88,7 @@ class ClientsIT {
     }
 
     @Test
-    void jedisOfOldWorksWithItsDefaults() {
+    void legacyJedisApiWorksWithItsDefaults() {
         try (Jedis jedis = new Jedis("127.0.0.1", node.port())) {
             assertEquals("PONG", jedis.ping());
             assertEquals("OK", jedis.set("jedis:old", "value"));
@@ -114,21 +114,21 @@ class ClientsIT {
     @Test
     void nodeRedisWorksWithItsDefaults() throws Exception {
         requireNodeRedis();
-        Run run = run("", "node", NODE_CLIENT.resolve("client.mjs").toString(), "" + node.port());
+        ProcessResult run = run("", "node", NODE_CLIENT.resolve("client.mjs").toString(), "" + node.port());
         assertEquals("", run.err);
         assertEquals("value 7 null\n", run.out);
         assertEquals(0, run.code);
     }
 
     private static void requireNodeRedis() {
-        Programs.require("node");
+        RequiredPrograms.require("node");
         if (!Files.isDirectory(NODE_CLIENT.resolve("node_modules"))) {
-            Programs.skip("node-redis is not installed: run npm ci in example-clone/src/test/node");
+            RequiredPrograms.skip("node-redis is not installed: run npm ci in example-clone/src/test/node");
         }
     }
 
     @Test
-    void redisCliWorksOneShot() throws Exception {
+    void redisCliRunsSingleCommands() throws Exception {
         assertEquals("OK\n", cli("SET", "cli", "a value"));
         assertEquals("a value\n", cli("GET", "cli"));
         assertEquals("a value\n", cli("-3", "GET", "cli"));
@@ -139,9 +139,9 @@ class ClientsIT {
     }
 
     @Test
-    void redisCliTakesItsHintsFromTheNode() throws Exception {
-        Programs.require("redis-cli");
-        Run run = run("help mset\nset hinted yes\nget hinted\n", "redis-cli", "-p", "" + node.port());
+    void redisCliGetsCommandHelpFromTheNode() throws Exception {
+        RequiredPrograms.require("redis-cli");
+        ProcessResult run = run("help mset\nset hinted yes\nget hinted\n", "redis-cli", "-p", "" + node.port());
         assertEquals("", run.err);
         assertTrue(run.out.contains("OK") && run.out.contains("yes"), run.out);
         String docs = cli("COMMAND", "DOCS", "set");
@@ -149,13 +149,13 @@ class ClientsIT {
     }
 
     @Test
-    void redisCliLoadsInBulk() throws Exception {
-        Programs.require("redis-cli");
+    void redisCliPipeModeLoadsDataInBulk() throws Exception {
+        RequiredPrograms.require("redis-cli");
         StringBuilder lines = new StringBuilder();
         for (int i = 0; i < 2_000; i++) {
             lines.append("SET bulk:").append(i).append(' ').append(i).append("\r\n");
         }
-        Run run = run(lines.toString(), "redis-cli", "-p", "" + node.port(), "--pipe");
+        ProcessResult run = run(lines.toString(), "redis-cli", "-p", "" + node.port(), "--pipe");
         assertEquals("", run.err);
         assertTrue(run.out.contains("errors: 0, replies: 2000"), run.out);
         assertEquals("1999\n", cli("GET", "bulk:1999"));
@@ -164,8 +164,8 @@ class ClientsIT {
     @Test
     @Tag("ci")
     void redisBenchmarkRunsWithoutAWarning() throws Exception {
-        Programs.require("redis-benchmark");
-        Run run = run(
+        RequiredPrograms.require("redis-benchmark");
+        ProcessResult run = run(
                 "",
                 "redis-benchmark",
                 "-p",
@@ -223,22 +223,22 @@ class ClientsIT {
         }
     }
 
-    private record Run(int code, String out, String err) {}
+    private record ProcessResult(int code, String out, String err) {}
 
     private static String cli(String... words) throws Exception {
-        Programs.require("redis-cli");
+        RequiredPrograms.require("redis-cli");
         String[] command = new String[words.length + 3];
         command[0] = "redis-cli";
         command[1] = "-p";
         command[2] = "" + node.port();
         System.arraycopy(words, 0, command, 3, words.length);
-        Run run = run("", command);
+        ProcessResult run = run("", command);
         assertEquals("", run.err);
         assertEquals(0, run.code, run.out);
         return run.out;
     }
 
-    private static Run run(String input, String... command) throws IOException, InterruptedException {
+    private static ProcessResult run(String input, String... command) throws IOException, InterruptedException {
         Path in = Files.writeString(folder.resolve("client.in"), input);
         Path out = folder.resolve("client.out");
         Path err = folder.resolve("client.err");
@@ -251,7 +251,7 @@ class ClientsIT {
             process.destroyForcibly();
             throw new AssertionError("no end: " + String.join(" ", command));
         }
-        return new Run(
+        return new ProcessResult(
                 process.exitValue(),
                 Files.readString(out, StandardCharsets.UTF_8),
                 Files.readString(err, StandardCharsets.UTF_8));

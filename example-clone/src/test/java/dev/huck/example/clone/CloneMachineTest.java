@@ -28,10 +28,10 @@ import org.junit.jupiter.api.Test;
 /** Tests the snapshots, the determinism and the {@code INFO} output of the clone's state machine. */
 class CloneMachineTest {
     private final CloneMachine machine = new CloneMachine();
-    private final DirectNode node = new DirectNode(machine);
+    private final SynchronousTestNode node = new SynchronousTestNode(machine);
 
     @Test
-    void restoredMachineHoldsWhatTheSnapshotHeld() throws IOException {
+    void restoredStateMachineHasTheKeysOfTheSnapshot() throws IOException {
         byte[] allBytes = new byte[256];
         for (int i = 0; i < 256; i++) {
             allBytes[i] = (byte) i;
@@ -40,7 +40,7 @@ class CloneMachineTest {
         node.send("SET", "", allBytes);
         node.send("SET", "n", 5);
 
-        DirectNode restored = DirectNode.restored(node.snapshot());
+        SynchronousTestNode restored = SynchronousTestNode.restored(node.snapshot());
 
         assertEquals(new Result.Int(3), restored.send("DBSIZE"));
         assertEquals(new Result.Bulk(new byte[0]), restored.send("GET", allBytes));
@@ -49,12 +49,13 @@ class CloneMachineTest {
     }
 
     @Test
-    void emptyMachineIsRestoredEmpty() throws IOException {
-        assertEquals(new Result.Int(0), DirectNode.restored(node.snapshot()).send("DBSIZE"));
+    void snapshotOfEmptyStateMachineRestoresNoKeys() throws IOException {
+        assertEquals(
+                new Result.Int(0), SynchronousTestNode.restored(node.snapshot()).send("DBSIZE"));
     }
 
     @Test
-    void snapshotWrittenWhileCommandsGoOnIsTheStateAtItsCapture() throws Exception {
+    void snapshotWrittenDuringWritesContainsTheStateAtCaptureTime() throws Exception {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(7);
         for (int i = 0; i < 50_000; i++) {
             node.send("SET", "key:" + random.nextInt(30_000), i);
@@ -94,22 +95,22 @@ class CloneMachineTest {
      * too.
      */
     @Test
-    void replayOfTheLogGivesTheSameBytesAndRepliesOnEveryNode() throws IOException {
+    void logReplayGivesIdenticalSnapshotsAndRepliesOnEveryNode() throws IOException {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(8);
-        RandomCommands commands = new RandomCommands(machine.commands(), random, List.of());
-        DirectNode follower = new DirectNode(new CloneMachine());
-        DirectNode restored = DirectNode.restored(node.snapshot());
+        RandomCommandGenerator commands = new RandomCommandGenerator(machine.commands(), random, List.of());
+        SynchronousTestNode follower = new SynchronousTestNode(new CloneMachine());
+        SynchronousTestNode restored = SynchronousTestNode.restored(node.snapshot());
         int applied = 0;
         for (int i = 0; i < 40_000; i++) {
-            node.pass(random.nextInt(3_000));
+            node.advanceClock(random.nextInt(3_000));
             node.send(commands.next());
             node.tick();
             for (; applied < node.log().size(); applied++) {
-                List<String> reply = follower.apply(node.log().get(applied)).spelled();
-                assertEquals(reply, restored.apply(node.log().get(applied)).spelled(), "entry " + applied);
+                List<String> reply = follower.apply(node.log().get(applied)).resp2Tokens();
+                assertEquals(reply, restored.apply(node.log().get(applied)).resp2Tokens(), "entry " + applied);
             }
             if (random.nextInt(1_000) == 0) {
-                restored = DirectNode.restored(restored.snapshot());
+                restored = SynchronousTestNode.restored(restored.snapshot());
             }
         }
         assertArrayEquals(node.snapshot(), follower.snapshot());
@@ -118,12 +119,12 @@ class CloneMachineTest {
     }
 
     @Test
-    void replayUponASnapshotGivesTheSameBytesAsTheWholeLog() throws IOException {
+    void snapshotPlusRemainingLogGivesTheSameStateAsTheWholeLog() throws IOException {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(9);
         for (int i = 0; i < 5_000; i++) {
             node.send(randomWrite(random));
         }
-        DirectNode follower = DirectNode.restored(node.snapshot());
+        SynchronousTestNode follower = SynchronousTestNode.restored(node.snapshot());
         int captured = node.log().size();
         for (int i = 0; i < 5_000; i++) {
             node.send(randomWrite(random));
@@ -135,7 +136,7 @@ class CloneMachineTest {
 
     /** The old format is needed while members that run the first release may read the snapshot. */
     @Test
-    void snapshotHasTheOldFormatUntilAllMembersKnowTheNewOne() throws IOException {
+    void snapshotUsesOldFormatUntilAllMembersAreUpgraded() throws IOException {
         node.version(1);
         node.send("SET", "k", "v");
         assertTrue(node.send("SET", "k", "v", "EX", 100).isError());
@@ -150,14 +151,16 @@ class CloneMachineTest {
                 .array();
         assertArrayEquals(old, node.snapshot());
 
-        DirectNode restored = DirectNode.restored(old);
+        SynchronousTestNode restored = SynchronousTestNode.restored(old);
         assertEquals(new Result.Int(1), restored.send("RPUSH", "list", 1));
         assertEquals(2, ByteBuffer.wrap(restored.snapshot()).getInt());
-        assertEquals(new Result.Int(1), DirectNode.restored(restored.snapshot()).send("LLEN", "list"));
+        assertEquals(
+                new Result.Int(1),
+                SynchronousTestNode.restored(restored.snapshot()).send("LLEN", "list"));
     }
 
     @Test
-    void snapshotOfALaterFormatIsRefusedByName() {
+    void snapshotOfNewerFormatIsRefusedWithItsVersionInTheError() {
         byte[] later = ByteBuffer.allocate(12).putInt(7).array();
         IOException refusal = assertThrows(IOException.class, () -> restore(later));
         assertEquals(
@@ -167,7 +170,7 @@ class CloneMachineTest {
     }
 
     @Test
-    void snapshotThatIsCutOffIsRefused() throws IOException {
+    void truncatedSnapshotIsRefused() throws IOException {
         node.send("SET", "key", "value");
         byte[] whole = node.snapshot();
         for (int length = 0; length < whole.length; length++) {
@@ -177,7 +180,7 @@ class CloneMachineTest {
     }
 
     @Test
-    void snapshotWithAnImpossibleLengthTakesNoMemory() {
+    void snapshotWithImpossibleLengthIsRefusedBeforeAllocating() {
         byte[] bad = ByteBuffer.allocate(16)
                 .putInt(1)
                 .putLong(1)
@@ -188,7 +191,7 @@ class CloneMachineTest {
     }
 
     @Test
-    void snapshotOutOfOrderIsRefused() {
+    void snapshotWithUnsortedKeysIsRefused() {
         byte[] bad = ByteBuffer.allocate(64)
                 .putInt(1)
                 .putLong(2)
@@ -212,7 +215,7 @@ class CloneMachineTest {
     }
 
     @Test
-    void unknownCommandIsAnsweredInRedisWords() {
+    void unknownCommandGetsTheSameErrorAsInRedis() {
         assertEquals(
                 new Result.Error("ERR unknown command 'HGETDEL', with args beginning with: 'hash' 'x' "),
                 node.send("HGETDEL", "hash", "x"));

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.huck.example.clone.data.Settings;
-import dev.huck.example.clone.transactions.InDatabase;
-import dev.huck.example.clone.transactions.Transaction;
-import dev.huck.example.clone.transactions.Transactions;
+import dev.huck.example.clone.command.transaction.ClientTransaction;
+import dev.huck.example.clone.command.transaction.SelectedDatabaseApplier;
+import dev.huck.example.clone.command.transaction.TransactionCommands;
+import dev.huck.example.clone.store.ReplicatedSettings;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -38,37 +38,39 @@ import org.slf4j.LoggerFactory;
 class CloneStormTest {
     private static final CommandTable COMMANDS = new CloneMachine().commands();
     /** The commands that are left out because they need a persistent connection. */
-    private static final List<String> OTHERS = List.of("multi", "exec", "discard", "watch", "unwatch");
+    private static final List<String> EXCLUDED_COMMANDS = List.of("multi", "exec", "discard", "watch", "unwatch");
 
     /**
      * A script that stores everything that could differ between nodes: the time, a random number and a table's
      * iteration order.
      */
-    private static final String UNCERTAIN = "local order = {} for key in pairs({a = 1, b = 2, [{}] = 3, [0.5] = 4}) do"
-            + " order[#order + 1] = tostring(key) end"
-            + " return redis.call('SET', KEYS[1], redis.call('TIME')[2] .. math.random() .. table.concat(order))";
+    private static final String NONDETERMINISTIC_SCRIPT =
+            "local order = {} for key in pairs({a = 1, b = 2, [{}] = 3, [0.5] = 4}) do"
+                    + " order[#order + 1] = tostring(key) end"
+                    + " return redis.call('SET', KEYS[1], redis.call('TIME')[2] .. math.random() .. table.concat(order))";
 
     private static final int SEEDS = Integer.getInteger("huck.storm.seeds", 20);
 
     private final AtomicInteger checks = new AtomicInteger();
 
     private final ListAppender<ILoggingEvent> warnings = new ListAppender<>();
-    private final Logger putBacks = (Logger) LoggerFactory.getLogger("dev.huck.raft.core.machine.PutBacks");
+    private final Logger pushBackLogger =
+            (Logger) LoggerFactory.getLogger("dev.huck.raft.core.server.blocking.UndeliveredElementRestorer");
 
     @BeforeEach
     void listen() {
         warnings.start();
-        putBacks.addAppender(warnings);
+        pushBackLogger.addAppender(warnings);
     }
 
     @AfterEach
     void stopListening() {
-        putBacks.detachAppender(warnings);
+        pushBackLogger.detachAppender(warnings);
     }
 
     /** The workload includes expiry, eviction and scripts. */
     @Test
-    void everyNodeHasTheSameDataWhateverHappens() {
+    void allNodesHaveTheSameDataDespiteInjectedFaults() {
         mixed(CloneMachine::new)
                 .seeds(SEEDS)
                 .from(Long.getLong("huck.storm.from", 1))
@@ -76,16 +78,16 @@ class CloneStormTest {
     }
 
     private static Storm mixed(Supplier<Machine> machines) {
-        Map<RandomGenerator, RandomCommands> ofClients = new WeakHashMap<>();
+        Map<RandomGenerator, RandomCommandGenerator> ofClients = new WeakHashMap<>();
         return Storm.of(machines)
                 .commands(random -> command(
                         random,
                         ofClients.computeIfAbsent(
                                 random,
-                                same -> new RandomCommands(
+                                same -> new RandomCommandGenerator(
                                         COMMANDS,
                                         new SplittableRandom(random.nextLong()),
-                                        OTHERS,
+                                        EXCLUDED_COMMANDS,
                                         "1",
                                         "2",
                                         "3",
@@ -94,7 +96,7 @@ class CloneStormTest {
     }
 
     @Test
-    void listsWithTransactionsAndWaitingPopsAreLinearizable() {
+    void listsWithTransactionsAndBlockingPopsAreLinearizable() {
         // Redelivery is off, because pushing back an element that its client has received is not linearizable.
         lists(() -> redelivering(0))
                 .seeds(SEEDS)
@@ -103,30 +105,31 @@ class CloneStormTest {
     }
 
     @Test
-    void nothingIsTakenForAClientThatHasLeft() {
-        assertNothingIsLost(leaving(() -> redelivering(0), false));
+    void noElementIsPoppedForADisconnectedClient() {
+        assertNothingIsLost(disconnectingClients(() -> redelivering(0), false));
     }
 
     @Test
-    void whatIsTakenBeforeTheLeaderHearsThatAClientHasLeftIsPutBack() {
-        assertNothingIsLost(onABadNetwork(leaving(() -> redelivering(0), true)));
+    void elementPoppedBeforeLeaderLearnsOfDisconnectIsPushedBack() {
+        assertNothingIsLost(onABadNetwork(disconnectingClients(() -> redelivering(0), true)));
     }
 
     @Test
-    void withRedeliveryNothingIsLostWhenNodesDie() {
-        assertNothingIsLost(leaving(() -> redelivering(1000), true, () -> false));
+    void redeliveryLosesNoElementWhenNodesCrash() {
+        assertNothingIsLost(disconnectingClients(() -> redelivering(1000), true, () -> false));
     }
 
     @Test
     @Tag("long")
-    void withoutRedeliveryAnElementThatIsLostWithANodeIsFound() {
+    void simulationDetectsElementLostInACrashWhenRedeliveryIsOff() {
         StormFailure found = assertThrows(
-                StormFailure.class, leaving(() -> redelivering(0), true).seeds(200)::run);
+                StormFailure.class,
+                disconnectingClients(() -> redelivering(0), true).seeds(200)::run);
         assertTrue(found.getMessage().contains("taken for a client that had left"), found.getMessage());
     }
 
     @Test
-    void redeliveryGivesNothingOutTwiceWhileNoNodeDies() {
+    void redeliveryDeliversNoElementTwiceUnlessANodeCrashes() {
         onABadNetwork(lists(() -> redelivering(4000)))
                 .seeds(SEEDS)
                 .from(Long.getLong("huck.storm.from", 1))
@@ -138,23 +141,29 @@ class CloneStormTest {
         // The setting is changed directly, because after a command the state machine would assume that all members are
         // upgraded.
         machine.database()
-                .configure(null, Settings.DEFAULT.with(Command.of("config-set", Settings.REDELIVER_AFTER, millis)));
+                .configure(
+                        null,
+                        ReplicatedSettings.DEFAULT.with(
+                                Command.of("config-set", ReplicatedSettings.REDELIVER_AFTER, millis)));
         return machine;
     }
 
-    private void assertNothingIsLost(Storm leaving) {
-        leaving.seeds(SEEDS).from(Long.getLong("huck.storm.from", 1)).run();
+    private void assertNothingIsLost(Storm disconnectingClients) {
+        disconnectingClients
+                .seeds(SEEDS)
+                .from(Long.getLong("huck.storm.from", 1))
+                .run();
         assertTrue(checks.get() > SEEDS, "only " + checks + " clients have left");
     }
 
-    private Storm leaving(Supplier<Machine> machines, boolean pushesAtOnce) {
-        return leaving(machines, pushesAtOnce, this::sessionHasEnded);
+    private Storm disconnectingClients(Supplier<Machine> machines, boolean pushesAtOnce) {
+        return disconnectingClients(machines, pushesAtOnce, this::sessionHasEnded);
     }
 
-    private Storm leaving(Supplier<Machine> machines, boolean pushesAtOnce, BooleanSupplier isExcused) {
+    private Storm disconnectingClients(Supplier<Machine> machines, boolean pushesAtOnce, BooleanSupplier isExcused) {
         return Storm.of(machines).comparingStatesEvery(0).programs(random -> {
             warnings.list.clear();
-            return List.of(new LeavingClients(pushesAtOnce, checks::incrementAndGet, isExcused));
+            return List.of(new DisconnectingClientsWorkload(pushesAtOnce, checks::incrementAndGet, isExcused));
         });
     }
 
@@ -175,55 +184,55 @@ class CloneStormTest {
     private static Storm lists(Supplier<Machine> machines) {
         return Storm.of(machines)
                 .comparingStatesEvery(0)
-                .programs(random -> List.of(new ListClients(new SplittableRandom(random.nextLong()))));
+                .programs(random -> List.of(new ListLinearizabilityWorkload(new SplittableRandom(random.nextLong()))));
     }
 
-    private static Command command(RandomGenerator random, RandomCommands commands) {
+    private static Command command(RandomGenerator random, RandomCommandGenerator commands) {
         int choice = random.nextInt(40);
         if (choice == 0) {
             return limit(random);
         } else if (choice < 5) {
-            return InDatabase.wrap(COMMANDS, 1, commands.next());
+            return SelectedDatabaseApplier.wrap(COMMANDS, 1, commands.next());
         } else if (choice == 9) {
-            return Command.of("EVAL", UNCERTAIN, 1, "uncertain");
+            return Command.of("EVAL", NONDETERMINISTIC_SCRIPT, 1, "uncertain");
         } else if (choice == 10) {
             return Command.of("PSETEX", "a", random.nextInt(1, 200), 0);
         } else if (choice > 8) {
             return commands.next();
         }
-        Transaction transaction = new Transaction();
+        ClientTransaction transaction = new ClientTransaction();
         for (int i = random.nextInt(5); i >= 0; i--) {
             transaction.add(Caller.NONE, commands.next());
         }
-        return transaction.command(Transactions.TRANSACTION);
+        return transaction.command(TransactionCommands.TRANSACTION);
     }
 
     private static Command limit(RandomGenerator random) {
-        Settings.Policy[] policies = Settings.Policy.values();
+        ReplicatedSettings.EvictionPolicy[] policies = ReplicatedSettings.EvictionPolicy.values();
         String policy = policies[random.nextInt(policies.length)].title;
         return Command.of(
                 "config-set",
-                Settings.MAX_MEMORY,
+                ReplicatedSettings.MAX_MEMORY,
                 200 * random.nextInt(5),
-                Settings.POLICY,
+                ReplicatedSettings.POLICY,
                 policy,
-                Settings.HEAP_SIZE,
+                ReplicatedSettings.HEAP_SIZE,
                 8_000 * random.nextInt(3));
     }
 
     @Test
-    void expiryByEachNodesOwnClockIsFound() {
-        assertNodesDiffer(PlantedClone.expiresByItsOwnClock());
+    void simulationDetectsExpiryByEachNodesLocalClock() {
+        assertNodesDiffer(ClonePlantedBugs.expiresByItsOwnClock());
     }
 
     @Test
-    void aScriptThatReadsEachNodesOwnTimeIsFound() {
-        assertNodesDiffer(PlantedClone.showsScriptsItsOwnClock());
+    void simulationDetectsScriptThatReadsEachNodesLocalClock() {
+        assertNodesDiffer(ClonePlantedBugs.showsScriptsItsOwnClock());
     }
 
     @Test
-    void evictionThatEachNodeDecidesAloneIsFound() {
-        assertNodesDiffer(PlantedClone.evictsWhatItLikes());
+    void simulationDetectsEvictionThatEachNodeDecidesIndependently() {
+        assertNodesDiffer(ClonePlantedBugs.evictsWithLocalRandomness());
     }
 
     private static void assertNodesDiffer(Supplier<Machine> planted) {
@@ -233,27 +242,30 @@ class CloneStormTest {
 
     @Test
     @Tag("long")
-    void anElementThatIsTakenForAClientAndNotGivenToItIsFound() {
+    void simulationDetectsElementPoppedForABlockedClientButNotReturned() {
         StormFailure found = assertThrows(
-                StormFailure.class, lists(PlantedClone.losesWhatItWaitedFor()).seeds(20)::run);
+                StormFailure.class,
+                lists(ClonePlantedBugs.losesElementAfterBlocking()).seeds(20)::run);
         assertTrue(found.getMessage().contains("not linearizable"), found.getMessage());
     }
 
     @Test
     @Tag("long")
-    void anElementThatIsLostWithItsClientIsFound() {
+    void simulationDetectsElementPoppedForADisconnectedClient() {
         StormFailure found = assertThrows(
                 StormFailure.class,
-                leaving(PlantedClone.servesClientsThatHaveLeft(), false).seeds(20)::run);
+                disconnectingClients(ClonePlantedBugs.popsForDisconnectedClients(), false)
+                        .seeds(20)::run);
         assertTrue(found.getMessage().contains("taken for a client that had left"), found.getMessage());
     }
 
     @Test
     @Tag("long")
-    void anElementThatIsNotPutBackIsFound() {
+    void simulationDetectsUndeliveredElementThatIsNotPushedBack() {
         StormFailure found = assertThrows(
                 StormFailure.class,
-                onABadNetwork(leaving(PlantedClone.putsNothingBack(), true)).seeds(200)::run);
+                onABadNetwork(disconnectingClients(ClonePlantedBugs.neverPushesBack(), true))
+                        .seeds(200)::run);
         assertTrue(found.getMessage().contains("taken for a client that had left"), found.getMessage());
     }
 }

@@ -3,7 +3,7 @@ package dev.huck.example.clone;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.huck.harness.Wire;
+import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.util.List;
@@ -21,16 +21,16 @@ class ForwardedTransactionsTest {
             // unknown.
             .options(options -> options.forward(true).backend("memory"));
 
-    private static Wire connect(int node) throws IOException {
-        return new Wire(Integer.parseInt(CLUSTER.node(node).address().split(":")[1]));
+    private static RespTestClient connect(int node) throws IOException {
+        return new RespTestClient(Integer.parseInt(CLUSTER.node(node).address().split(":")[1]));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"LOW", "MEDIUM", "HIGH"})
-    void failOnlyIfAWatchedKeyHasChangedSinceThen(String reads) throws Exception {
+    void forwardedTransactionAbortsOnlyIfAWatchedKeyChangedAfterWatch(String reads) throws Exception {
         int leader = CLUSTER.leader();
-        try (Wire other = connect(leader);
-                Wire client = connect((leader + 1) % 3)) {
+        try (RespTestClient other = connect(leader);
+                RespTestClient client = connect((leader + 1) % 3)) {
             assertEquals("OK", client.call("RAFT", "READ", reads));
             for (int i = 0; i < TIMES; i++) {
                 assertEquals("OK", other.call("SET", "key", "before " + i));

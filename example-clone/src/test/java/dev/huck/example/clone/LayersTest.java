@@ -18,32 +18,36 @@ class LayersTest {
 
     /** The packages from the lowest layer to the highest. The last entry is the root package. */
     private static final List<String> LAYERS = List.of(
-            ".tree",
-            ".data",
+            ".btree",
+            ".store",
             ".rdb",
-            ".common",
-            ".strings",
-            ".lists",
-            ".hashes",
-            ".sets",
-            ".sorted",
-            ".geo",
-            ".streams",
-            ".keys",
-            ".memory",
-            ".scripts",
-            ".transactions",
-            ".dumps",
-            ".moving",
+            ".command.support",
+            ".command.blocking",
+            ".command.string",
+            ".command.list",
+            ".command.hash",
+            ".command.set",
+            ".command.zset",
+            ".command.geo",
+            ".command.stream",
+            ".command.key",
+            ".command.memory",
+            ".command.script",
+            ".command.transaction",
+            ".command.dump",
+            ".migrate",
             "");
 
     @Test
-    void noPackageUsesOneAboveIt() {
+    void noPackageDependsOnAHigherLayer() {
         Set<String> found = new TreeSet<>();
         Set<String> upwards = new TreeSet<>();
         for (JavaClass each : new ClassFileImporter()
                 .importUrl(
                         CloneMachine.class.getProtectionDomain().getCodeSource().getLocation())) {
+            if (each.getSimpleName().equals("package-info")) {
+                continue;
+            }
             found.add(layer(each));
             for (Dependency dependency : each.getDirectDependenciesFromSelf()) {
                 JavaClass used = dependency.getTargetClass().getBaseComponentType();

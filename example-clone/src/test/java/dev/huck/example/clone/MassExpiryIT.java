@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
-import dev.huck.harness.Wire;
+import dev.huck.harness.RespTestClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,13 +31,13 @@ class MassExpiryIT {
     Path folder;
 
     @Test
-    void keysGoWithoutBeingAskedForAndWritesGoOn() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.steady(folder)) {
+    void expiredKeysAreRemovedInTheBackgroundWhileWritesContinue() throws Exception {
+        try (ClusterProcesses cluster = ClusterProcesses.withStableLeader(folder)) {
             if (IS_FULL_SIZE) {
                 cluster.jvm(null);
             }
             NodeProcess leader = cluster.grow(3).awaitLeader();
-            try (Wire wire = new Wire(leader.port())) {
+            try (RespTestClient wire = new RespTestClient(leader.port())) {
                 // The duration of the first fill determines how far in the future the expiry times must be.
                 long start = System.currentTimeMillis();
                 fill(wire, start + Duration.ofDays(1).toMillis());
@@ -55,13 +55,13 @@ class MassExpiryIT {
         }
     }
 
-    private static void fill(Wire wire, long firstDeadline) throws IOException {
+    private static void fill(RespTestClient wire, long firstDeadline) throws IOException {
         for (int from = 0; from < KEYS; from += BATCH) {
             assertEquals(null, wire.call("EVAL", FILL, 0, from, Math.min(KEYS, from + BATCH) - 1, firstDeadline));
         }
     }
 
-    private static void writeUntilAllAreGone(Wire wire, long firstDeadline) throws IOException {
+    private static void writeUntilAllAreGone(RespTestClient wire, long firstDeadline) throws IOException {
         long writes = 0;
         long longest = 0;
         long passed;
@@ -72,7 +72,7 @@ class MassExpiryIT {
             left = wire.call("DBSIZE");
             longest = Math.max(longest, System.nanoTime() - start);
             passed = System.currentTimeMillis() - firstDeadline;
-            assertTrue(passed < ClusterProcesses.PATIENCE.toMillis(), left + " keys are left");
+            assertTrue(passed < ClusterProcesses.TIMEOUT.toMillis(), left + " keys are left");
         } while (!left.equals(1L));
         System.out.printf(
                 "%d keys were removed %d ms after the first deadline; the slowest of %d writes took %d ms%n",

@@ -1,15 +1,15 @@
 package dev.huck.example.clone;
 
-import static dev.huck.example.clone.RedisData.ask;
-import static dev.huck.harness.Tool.CLONE;
+import static dev.huck.example.clone.RedisTestData.ask;
+import static dev.huck.harness.BackgroundProgram.CLONE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.huck.harness.BackgroundProgram;
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
-import dev.huck.harness.Programs;
-import dev.huck.harness.RedisServer;
-import dev.huck.harness.Tool;
-import dev.huck.harness.Wire;
+import dev.huck.harness.ReferenceRedisServer;
+import dev.huck.harness.RequiredPrograms;
+import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.Command;
 import java.io.File;
 import java.nio.file.Path;
@@ -80,16 +80,17 @@ class NewerServersIT {
 
     @ParameterizedTest
     @MethodSource("programs")
-    void everyKeyIsEqualAfterTheSwitch(String program) throws Exception {
-        Programs.require(program);
-        try (RedisServer source = new RedisServer(program, folder);
+    void clusterEqualsNewerSourceServerAfterSwitchover(String program) throws Exception {
+        RequiredPrograms.require(program);
+        try (ReferenceRedisServer source = new ReferenceRedisServer(program, folder);
                 ClusterProcesses cluster = new ClusterProcesses(folder)) {
             NodeProcess node = cluster.add();
-            RedisData.fill(source, 500);
+            RedisTestData.fill(source, 500);
             sendAll(source, BEFORE);
             cluster.awaitLeader();
-            try (Tool following = new Tool(folder, CLONE, "follow", source.port(), "--to", node.port());
-                    Wire subscriber = new Wire(node.port())) {
+            try (BackgroundProgram following =
+                            new BackgroundProgram(folder, CLONE, "follow", source.port(), "--to", node.port());
+                    RespTestClient subscriber = new RespTestClient(node.port())) {
                 following.awaitText("up to date");
                 subscriber.call("SSUBSCRIBE", "news");
                 List<String> refused = sendAll(source, AFTER);
@@ -98,23 +99,24 @@ class NewerServersIT {
                         List.of(),
                         refused.stream().filter(line -> !line.matches(lacking)).toList());
                 ask(source, "SPUBLISH", "news", "moved");
-                new Tool(folder, CLONE, "follow", source.port(), "--to", node.port(), "--switch").ends(0, "switched");
-                following.ends(0, "no longer follows");
+                new BackgroundProgram(folder, CLONE, "follow", source.port(), "--to", node.port(), "--switch")
+                        .assertExits(0, "switched");
+                following.assertExits(0, "no longer follows");
                 assertEquals(List.of("smessage", "news", "moved"), subscriber.receive());
             }
             ask(source, "CONFIG", "SET", "min-replicas-to-write", 0);
             // Redis 7.0 and newer servers pack an element of 16,378 bytes differently. Huck reads both forms and writes
             // the form of 7.0.
-            try (Wire wire = new Wire(source.port())) {
+            try (RespTestClient wire = new RespTestClient(source.port())) {
                 assertEquals(wire.call("XRANGE", "long", "-", "+"), node.ask("XRANGE", "long", "-", "+"));
                 assertEquals(List.of(1L, 1L), List.of(wire.call("DEL", "long"), node.ask("DEL", "long")));
             }
-            assertEquals(RedisData.digest(source), ImportIT.digestOfDump(program, folder, node));
+            assertEquals(RedisTestData.digest(source), RedisImportExportIT.digestOfDump(program, folder, node));
         }
     }
 
     /** Sends each line as a command, and returns the lines that the server refused. */
-    private static List<String> sendAll(RedisServer source, String lines) throws Exception {
+    private static List<String> sendAll(ReferenceRedisServer source, String lines) throws Exception {
         List<String> refused = new ArrayList<>();
         for (String line : lines.lines().toList()) {
             String[] words = line.split(" ", -1);

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.harness.Wire;
-import dev.huck.harness.Wire.Failure;
+import dev.huck.harness.RespTestClient;
+import dev.huck.harness.RespTestClient.ErrorReply;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.testkit.cluster.TestCluster;
 import java.io.IOException;
@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests transactions on a real node, which has built-in commands in addition to those of the state machine. */
 class NodeTransactionsTest {
-    private static final Failure ABORTED = new Failure("EXECABORT Transaction discarded because of previous errors.");
+    private static final ErrorReply ABORTED =
+            new ErrorReply("EXECABORT Transaction discarded because of previous errors.");
 
     @RegisterExtension
     static final TestCluster CLUSTER =
@@ -31,18 +32,18 @@ class NodeTransactionsTest {
         CLUSTER.send("FLUSHALL");
     }
 
-    private static Wire connect() throws IOException {
-        return new Wire(Integer.parseInt(CLUSTER.node(0).address().split(":")[1]));
+    private static RespTestClient connect() throws IOException {
+        return new RespTestClient(Integer.parseInt(CLUSTER.node(0).address().split(":")[1]));
     }
 
-    private static Object line(Wire client, String line) throws IOException {
+    private static Object line(RespTestClient client, String line) throws IOException {
         return client.call((Object[]) line.split(" "));
     }
 
     @Test
-    void commandsOfTheNodeAreAnsweredInTheirPlace() throws Exception {
-        try (Wire client = connect();
-                Wire subscriber = connect()) {
+    void builtInCommandsInATransactionReplyInOrder() throws Exception {
+        try (RespTestClient client = connect();
+                RespTestClient subscriber = connect()) {
             line(subscriber, "SUBSCRIBE news");
             line(client, "MULTI");
             for (String each : new String[] {
@@ -61,7 +62,7 @@ class NodeTransactionsTest {
             }
             List<?> replies = assertInstanceOf(List.class, line(client, "EXEC"));
             assertEquals(
-                    List.of("OK", 1L, "1", "PONG", "x", "y", "OK", new Failure("ERR DB index is out of range")),
+                    List.of("OK", 1L, "1", "PONG", "x", "y", "OK", new ErrorReply("ERR DB index is out of range")),
                     replies.subList(0, 8));
             assertEquals(2, assertInstanceOf(List.class, replies.get(8)).size());
             assertEquals("1", replies.get(9));
@@ -71,8 +72,8 @@ class NodeTransactionsTest {
 
     @Test
     void messageOfADiscardedTransactionIsNeverSent() throws Exception {
-        try (Wire client = connect();
-                Wire subscriber = connect()) {
+        try (RespTestClient client = connect();
+                RespTestClient subscriber = connect()) {
             line(subscriber, "SUBSCRIBE news");
             line(client, "MULTI");
             line(client, "PUBLISH news discarded");
@@ -97,11 +98,11 @@ class NodeTransactionsTest {
                 "SELECT",
                 "RAFT STATUS"
             })
-    void whatCanNotBeCollectedIsRefusedAndNothingIsDone(String other) throws Exception {
-        try (Wire client = connect()) {
+    void commandThatCannotBeQueuedAbortsTheTransaction(String other) throws Exception {
+        try (RespTestClient client = connect()) {
             line(client, "MULTI");
             line(client, "SET a 1");
-            assertInstanceOf(Failure.class, line(client, other));
+            assertInstanceOf(ErrorReply.class, line(client, other));
             assertEquals(ABORTED, line(client, "EXEC"));
             assertNull(line(client, "GET a"));
             assertEquals("PONG", line(client, "PING"));
@@ -109,19 +110,19 @@ class NodeTransactionsTest {
     }
 
     @Test
-    void commandsThatAClientMayNotRunAreNoPartOfIt() throws Exception {
+    void commandDeniedByAclIsNotQueued() throws Exception {
         CLUSTER.send("ACL", "SETUSER", "some", "on", ">secret", "~*", "+@all", "-client", "-publish");
         CLUSTER.send("ACL", "SETUSER", "none", "on", ">secret", "~*", "+@all", "-multi");
-        try (Wire client = connect()) {
+        try (RespTestClient client = connect()) {
             assertEquals("OK", line(client, "AUTH some secret"));
             for (String each : new String[] {"CLIENT GETNAME", "PUBLISH a b"}) {
                 line(client, "MULTI");
-                Failure refusal = assertInstanceOf(Failure.class, line(client, each));
+                ErrorReply refusal = assertInstanceOf(ErrorReply.class, line(client, each));
                 assertTrue(refusal.message().startsWith("NOPERM"), refusal.message());
                 assertEquals(ABORTED, line(client, "EXEC"));
             }
             assertEquals("OK", line(client, "AUTH none secret"));
-            assertTrue(assertInstanceOf(Failure.class, line(client, "MULTI"))
+            assertTrue(assertInstanceOf(ErrorReply.class, line(client, "MULTI"))
                     .message()
                     .startsWith("NOPERM"));
             assertEquals("OK", line(client, "SET a 1"), "no command is queued");
@@ -130,23 +131,23 @@ class NodeTransactionsTest {
 
     @Test
     void resetEndsATransaction() throws Exception {
-        try (Wire client = connect()) {
+        try (RespTestClient client = connect()) {
             line(client, "MULTI");
             line(client, "SET a 1");
             assertEquals("RESET", line(client, "RESET"));
-            assertEquals(new Failure("ERR EXEC without MULTI"), line(client, "EXEC"));
+            assertEquals(new ErrorReply("ERR EXEC without MULTI"), line(client, "EXEC"));
         }
     }
 
     @Test
-    void collectedCommandsOfAllClientsTogetherAreBounded() throws Exception {
+    void memoryOfQueuedCommandsIsLimitedAcrossAllClients() throws Exception {
         String megabyte = "x".repeat(1 << 20);
-        List<Wire> clients = new ArrayList<>();
+        List<RespTestClient> clients = new ArrayList<>();
         try {
             Object reply = "QUEUED";
             int taken = 0;
             while (reply.equals("QUEUED") && taken < 50) {
-                Wire client = connect();
+                RespTestClient client = connect();
                 clients.add(client);
                 line(client, "MULTI");
                 reply = client.call("SET", "a", megabyte);
@@ -155,25 +156,25 @@ class NodeTransactionsTest {
                     reply = client.call("SET", "a", megabyte);
                 }
             }
-            assertTrue(assertInstanceOf(Failure.class, reply).message().startsWith("BUSY"), reply.toString());
+            assertTrue(assertInstanceOf(ErrorReply.class, reply).message().startsWith("BUSY"), reply.toString());
             assertTrue(taken > 2 && taken < 8, taken + " MB of 16");
             assertEquals(ABORTED, line(clients.get(clients.size() - 1), "EXEC"));
-            for (Wire client : clients.subList(0, clients.size() - 1)) {
+            for (RespTestClient client : clients.subList(0, clients.size() - 1)) {
                 assertEquals("OK", line(client, "DISCARD"));
             }
-            Wire last = clients.get(clients.size() - 1);
+            RespTestClient last = clients.get(clients.size() - 1);
             line(last, "MULTI");
             assertEquals("QUEUED", last.call("SET", "a", megabyte), "other clients have released their memory");
             assertEquals(List.of("OK"), line(last, "EXEC"));
         } finally {
-            for (Wire client : clients) {
+            for (RespTestClient client : clients) {
                 client.close();
             }
         }
     }
 
     @Test
-    void newClusterKnowsAllCommandsFromTheBeginning() {
+    void newClusterSupportsAllCommandsImmediately() {
         try (TestCluster cluster = TestCluster.of(1, CloneMachine::new).start()) {
             assertEquals(new Result.Int(1), cluster.send("RPUSH", "list", "a"));
         }
@@ -183,8 +184,8 @@ class NodeTransactionsTest {
      * Commands that are read from a socket together share one buffer, which must not be counted once for each command.
      */
     @Test
-    void manyShortCommandsAreNoLongTransaction() throws Exception {
-        try (Wire client = connect()) {
+    void manyShortPipelinedCommandsDoNotExceedTheTransactionLimit() throws Exception {
+        try (RespTestClient client = connect()) {
             List<Object[]> commands = new ArrayList<>();
             commands.add(new Object[] {"MULTI"});
             for (int i = 0; i < 5_000; i++) {

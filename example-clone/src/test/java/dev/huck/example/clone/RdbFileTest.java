@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.example.clone.rdb.Payload;
+import dev.huck.example.clone.rdb.DumpPayload;
 import dev.huck.example.clone.rdb.RdbException;
 import dev.huck.example.clone.rdb.RdbFile;
-import dev.huck.example.clone.rdb.StreamData;
+import dev.huck.example.clone.rdb.RdbStream;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -24,8 +24,8 @@ class RdbFileTest {
             + " fc e803000000000000 f8 05 00 01'a' 01'x' f9 07 00 01'b' 01'y' fd 02000000 01 01'c' 01 01'z'";
 
     private static byte[] bytes(String content) {
-        byte[] payload = Payloads.of(content);
-        return Arrays.copyOf(payload, Payload.length(payload));
+        byte[] payload = DumpPayloadSamples.of(content);
+        return Arrays.copyOf(payload, DumpPayload.length(payload));
     }
 
     private static String refusal(String content) {
@@ -33,7 +33,7 @@ class RdbFileTest {
     }
 
     @Test
-    void readsTheHeadersAndNotesOfAllVersions() throws IOException {
+    void readerAcceptsTheHeadersAndOpcodesOfAllRdbVersions() throws IOException {
         for (String dump : List.of(
                 "'REDIS0004' " + CONTENT + " ff",
                 "'REDIS0012' " + CONTENT + NO_CHECKSUM,
@@ -43,7 +43,7 @@ class RdbFileTest {
     }
 
     @Test
-    void saysWhatItRefuses() {
+    void errorForARefusedRdbFileNamesTheReason() {
         assertEquals("it is damaged: its checksum is wrong", refusal("'REDIS0010' ff 0100000000000000"));
         assertEquals("Huck can't keep database 16: it has 16", refusal("'REDIS0010' fe 10"));
         assertEquals(
@@ -57,13 +57,13 @@ class RdbFileTest {
     }
 
     @Test
-    void damageIsAnErrorOfItsOwn() throws IOException {
+    void corruptRdbFileCausesOnlyRdbOrEofExceptions() throws IOException {
         byte[] whole = bytes("'REDIS0012' " + CONTENT + NO_CHECKSUM);
         Random random = new Random(1);
         int refused = 0;
         for (int round = 0; round < 10_000; round++) {
             try {
-                read(RestoreTest.damaged(whole, random));
+                read(RestoreCommandTest.damaged(whole, random));
             } catch (RdbException | EOFException e) {
                 refused++;
             }
@@ -73,9 +73,9 @@ class RdbFileTest {
 
     private static List<String> read(byte[] dump) throws IOException {
         List<String> found = new ArrayList<>();
-        RdbFile.read(new ByteArrayInputStream(dump), new RdbFile.Sink() {
+        RdbFile.read(new ByteArrayInputStream(dump), new RdbFile.RdbFileSink() {
             @Override
-            public void note(String name, String value) {
+            public void auxField(String name, String value) {
                 found.add(name);
             }
 
@@ -109,7 +109,7 @@ class RdbFileTest {
             public void scored(byte[] member, double score) {}
 
             @Override
-            public void stream(StreamData stream) {}
+            public void stream(RdbStream stream) {}
 
             @Override
             public void end() {}

@@ -2,8 +2,8 @@ package dev.huck.example.clone;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.harness.BinProgram;
-import dev.huck.harness.Programs;
+import dev.huck.harness.LauncherProcess;
+import dev.huck.harness.RequiredPrograms;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
@@ -15,15 +15,15 @@ import org.junit.jupiter.api.Timeout;
 class RedisSuiteIT {
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
-    void onlyThoseTestsFailThatAreExpectedTo() throws Exception {
-        Programs.require("tclsh");
+    void redisTestSuiteHasOnlyTheExpectedFailures() throws Exception {
+        RequiredPrograms.require("tclsh");
         String port = Integer.toString(Ports.free());
         // Other tests keep the CPUs busy, so a unit may take several times as long as it takes alone.
-        try (BinProgram suite = new BinProgram("redis-suite", "--port", port, "--patience", "600")) {
-            String printed = suite.printed("| all |");
+        try (LauncherProcess suite = new LauncherProcess("redis-suite", "--port", port, "--patience", "600")) {
+            String printed = suite.readUntil("| all |");
             int skipped = printed.indexOf("SKIPPED: ");
             if (skipped >= 0) {
-                Programs.skip(printed.substring(skipped + 9).strip());
+                RequiredPrograms.skip(printed.substring(skipped + 9).strip());
             }
             assertEquals(0, suite.awaitExit(), printed);
         }

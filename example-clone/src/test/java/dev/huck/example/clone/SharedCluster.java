@@ -19,7 +19,7 @@ final class SharedCluster {
                 node.start();
             }
         }
-        assertEquals("OK", cluster.awaitLeader().insist("FLUSHALL"));
+        assertEquals("OK", cluster.awaitLeader().askWithRetry("FLUSHALL"));
         cluster.awaitCaughtUp();
         return cluster.awaitLeader();
     }

@@ -28,25 +28,25 @@ class UnsentReplyIT {
     Path folder;
 
     ClusterProcesses cluster() {
-        return ClusterProcesses.steady(folder);
+        return ClusterProcesses.withStableLeader(folder);
     }
 
     /** The element is popped under the default setting. {@code PopRedeliveryTest} checks the default timeout. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void elementComesBackByDefault(boolean atLeader) throws Exception {
+    void elementOfAnUnsentReplyIsRedeliveredByDefault(boolean atLeader) throws Exception {
         try (ClusterProcesses cluster = cluster()) {
             NodeProcess leader = cluster.grow(3).awaitLeader();
             NodeProcess killed = atLeader ? leader : cluster.others(leader).get(0);
             NodeProcess other = cluster.others(leader).get(1);
-            assertEquals(1L, other.insist("RPUSH", "jobs", JOB));
+            assertEquals(1L, other.askWithRetry("RPUSH", "jobs", JOB));
             try (Socket stuck = new Socket()) {
                 beginPop(stuck, killed);
                 redeliverAfter(other, 3_600_000); // The long timeout prevents redelivery during the election.
                 killed.kill();
             }
             cluster.awaitLeader(cluster.alive());
-            assertEquals(0L, other.insist("LLEN", "jobs"));
+            assertEquals(0L, other.askWithRetry("LLEN", "jobs"));
             redeliverAfter(other, 1000);
             awaitJob(other);
         }
@@ -69,7 +69,7 @@ class UnsentReplyIT {
 
     static void awaitJob(NodeProcess node) throws Exception {
         await("the element", () -> node.ask("LLEN", "jobs").equals(1L) ? true : null);
-        assertTrue(JOB.equals(node.insist("LINDEX", "jobs", 0)), "another element has come back");
+        assertTrue(JOB.equals(node.askWithRetry("LINDEX", "jobs", 0)), "another element has come back");
     }
 
     static void redeliverAfter(NodeProcess node, int millis) throws Exception {

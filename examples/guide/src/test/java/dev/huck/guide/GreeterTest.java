@@ -14,7 +14,7 @@ class GreeterTest {
     final TestCluster cluster = TestCluster.of(3, () -> new Greeter(newest));
 
     @Test
-    void theClusterChangesItsBehaviourOnceAllNodesKnowIt() throws InterruptedException {
+    void newBehaviourStartsOnceAllNodesSupportIt() throws InterruptedException {
         assertEquals(1, cluster.send("greet", "HELLO").asLong());
         newest = 2;
         for (int node = 0; node < 3; node++) {

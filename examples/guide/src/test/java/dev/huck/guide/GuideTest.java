@@ -37,7 +37,7 @@ class GuideTest {
     }
 
     @Test
-    void everySampleIsPartOfAClassThatIsRun() throws IOException {
+    void everyGuideSampleIsQuotedFromCompiledCode() throws IOException {
         String sources = sources();
         List<String> missing = new ArrayList<>();
         int samples = 0;
@@ -58,7 +58,7 @@ class GuideTest {
     }
 
     @Test
-    void theGuideNamesTheVersionOfJUnitThatTheProjectUses() throws IOException {
+    void guideNamesTheProjectsJUnitVersion() throws IOException {
         Matcher used = Pattern.compile("<junit.version>(.*?)<").matcher(Files.readString(PROJECT.resolve("pom.xml")));
         assertTrue(used.find());
         String page = Files.readString(GUIDE.resolve("first-machine.md"));

@@ -14,7 +14,7 @@ class HallwayTransportTest extends TransportContract {
     }
 
     @Test
-    void aClusterTalksThroughIt() {
+    void clusterReplicatesOverHallwayTransport() {
         try (TestCluster cluster = TestCluster.of(3, Stock::machine)
                 .options(options -> options.transport("hallway"))
                 .start()) {

@@ -16,7 +16,7 @@ class JournalStoreTest extends LogStoreContract {
     }
 
     @Test
-    void aClusterKeepsItsDataInIt() {
+    void clusterKeepsItsDataInJournalStore() {
         try (TestCluster cluster = TestCluster.of(3, Stock::machine)
                 .options(options -> options.backend("journal"))
                 .start()) {

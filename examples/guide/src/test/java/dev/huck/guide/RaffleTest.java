@@ -33,7 +33,7 @@ class RaffleTest {
     }
 
     @Test
-    void aStormFindsTheWrongClock() {
+    void stormDetectsUseOfLocalClock() {
         StormFailure failure = assertThrows(StormFailure.class, () -> Storm.of(WrongRaffle::new)
                 .commands(RaffleTest::command)
                 .seeds(50)

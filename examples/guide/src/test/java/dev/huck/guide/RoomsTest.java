@@ -20,7 +20,7 @@ class RoomsTest {
     final TestCluster cluster = TestCluster.of(3, Rooms::new);
 
     @Test
-    void whoWaitsEntersWhenTheRoomIsFree() {
+    void blockedClientEntersWhenRoomBecomesFree() {
         try (Client client = cluster.node(cluster.leader()).client();
                 Client other = cluster.node(cluster.leader()).client()) {
             long began = System.nanoTime();
@@ -42,7 +42,7 @@ class RoomsTest {
     }
 
     @Test
-    void everyNodeLetsTheSamePeopleIn() {
+    void allNodesAdmitTheSameClients() {
         Storm.of(Rooms::new)
                 .commands(random -> random.nextInt(4) == 0
                         ? Command.of("free", "room " + random.nextInt(3))

@@ -1,6 +1,6 @@
 package dev.huck.log.chronicle;
 
-import dev.huck.raft.api.internal.AbstractLogStore;
+import dev.huck.raft.api.spi.AbstractLogStore;
 import dev.huck.raft.api.spi.LogDirectory;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
@@ -24,34 +24,34 @@ final class ChronicleLogStore extends AbstractLogStore {
     private static final Logger LOG = LoggerFactory.getLogger(ChronicleLogStore.class);
 
     // Each sync deletes at most this many segments, so that no sync takes long.
-    private static final int DELETED_AT_ONCE = 2;
+    private static final int MAX_DELETIONS_PER_SYNC = 2;
 
     private final Path directory;
-    private final SyncedMark mark;
-    private final Disk disk;
-    private final LogWriter writer;
+    private final ChronicleSyncMarker mark;
+    private final ChronicleDiskOperations disk;
+    private final ChronicleLogWriter writer;
 
     // All segments except the one being written, oldest first. Other threads read this list to compute the log's size.
-    private final CopyOnWriteArrayList<Segment> older;
+    private final CopyOnWriteArrayList<ChronicleSegment> olderSegments;
     private boolean mayDelete = true;
     private boolean deletionFailed;
 
-    volatile LogView log;
+    volatile ChronicleLogView log;
 
     private ChronicleLogStore(
             Path directory,
             LogDirectory directoryLock,
-            SyncedMark mark,
-            Disk disk,
-            LogWriter writer,
-            CopyOnWriteArrayList<Segment> older,
-            LogView log) {
+            ChronicleSyncMarker mark,
+            ChronicleDiskOperations disk,
+            ChronicleLogWriter writer,
+            CopyOnWriteArrayList<ChronicleSegment> olderSegments,
+            ChronicleLogView log) {
         super(directory, directoryLock);
         this.directory = directory;
         this.mark = mark;
         this.disk = disk;
         this.writer = writer;
-        this.older = older;
+        this.olderSegments = olderSegments;
         this.log = log;
     }
 
@@ -60,14 +60,14 @@ final class ChronicleLogStore extends AbstractLogStore {
      *
      * @param segmentBytes the size at which a new segment is started
      */
-    static ChronicleLogStore open(Path directory, Disk disk, long segmentBytes) throws IOException {
-        JvmFlags.quiet();
+    static ChronicleLogStore open(Path directory, ChronicleDiskOperations disk, long segmentBytes) throws IOException {
+        JvmFlags.disableOptionalFeatures();
         JvmFlags.check();
         Path real = LogDirectory.make(directory);
-        LogDirectory.checkUsable(real, LogDirectory.LOCK, SyncedMark.FILE);
-        SyncedMark.create(real);
+        LogDirectory.checkUsable(real, LogDirectory.LOCK, ChronicleSyncMarker.FILE);
+        ChronicleSyncMarker.create(real);
         return lockAndOpen(real, lock -> {
-            SyncedMark mark = SyncedMark.open(real);
+            ChronicleSyncMarker mark = ChronicleSyncMarker.open(real);
             try {
                 return open(real, lock, mark, disk, segmentBytes);
             } catch (IOException | RuntimeException | Error e) {
@@ -78,15 +78,20 @@ final class ChronicleLogStore extends AbstractLogStore {
     }
 
     private static ChronicleLogStore open(
-            Path directory, LogDirectory lock, SyncedMark mark, Disk disk, long segmentBytes) throws IOException {
-        List<Segment> segments = Segment.list(directory);
+            Path directory,
+            LogDirectory lock,
+            ChronicleSyncMarker mark,
+            ChronicleDiskOperations disk,
+            long segmentBytes)
+            throws IOException {
+        List<ChronicleSegment> segments = ChronicleSegment.list(directory);
         ChronicleLogStore store = null;
         try {
             store = open(directory, segments, lock, mark, disk, segmentBytes);
             return store;
         } finally {
             if (store == null) {
-                for (Segment segment : segments) {
+                for (ChronicleSegment segment : segments) {
                     segment.close();
                 }
             }
@@ -94,18 +99,23 @@ final class ChronicleLogStore extends AbstractLogStore {
     }
 
     private static ChronicleLogStore open(
-            Path directory, List<Segment> segments, LogDirectory lock, SyncedMark mark, Disk disk, long segmentBytes)
+            Path directory,
+            List<ChronicleSegment> segments,
+            LogDirectory lock,
+            ChronicleSyncMarker mark,
+            ChronicleDiskOperations disk,
+            long segmentBytes)
             throws IOException {
-        LogView log = Recovery.recover(directory, segments, mark);
-        Segment newest = segments.isEmpty() ? null : segments.get(segments.size() - 1);
-        int number = 1 + Math.max(Segment.newestQueue(directory), Place.segment(mark.place()));
+        ChronicleLogView log = ChronicleLogRecovery.recover(directory, segments, mark);
+        ChronicleSegment newest = segments.isEmpty() ? null : segments.get(segments.size() - 1);
+        int number = 1 + Math.max(ChronicleSegment.newestQueue(directory), QueuePosition.segment(mark.queuePosition()));
         number = Math.max(number, newest == null ? 0 : newest.number() + 1);
         deleteEmptyQueues(directory, null);
         long dead = 0;
-        for (Segment segment : dead(log, segments)) {
+        for (ChronicleSegment segment : obsoleteSegments(log, segments)) {
             dead += segment == newest ? 0 : segment.bytes();
         }
-        LogWriter writer = new LogWriter(directory, number, newest, dead, mark, disk, segmentBytes);
+        ChronicleLogWriter writer = new ChronicleLogWriter(directory, number, newest, dead, mark, disk, segmentBytes);
         return new ChronicleLogStore(directory, lock, mark, disk, writer, new CopyOnWriteArrayList<>(segments), log);
     }
 
@@ -114,13 +124,13 @@ final class ChronicleLogStore extends AbstractLogStore {
      * to the first change or sync, where a failure is permanent. A failed open would be retried, and the operating
      * system could then falsely report a successful sync.
      */
-    private void begin() throws IOException {
-        if (!writer.isBegun()) {
-            writer.syncFound();
+    private void startWriting() throws IOException {
+        if (!writer.isStarted()) {
+            writer.syncRecoveredSegment();
             if (!writer.hasSpace()) {
                 deleteSegments(Integer.MAX_VALUE);
             }
-            writer.begin(log);
+            writer.start(log);
             deleteSegments(Integer.MAX_VALUE);
         }
     }
@@ -137,10 +147,10 @@ final class ChronicleLogStore extends AbstractLogStore {
 
     @Override
     protected void doAppend(List<LogEntry> entries) throws IOException {
-        Segment before = writer.segment();
-        change(() -> {
-            begin();
-            LogView view = log;
+        ChronicleSegment before = writer.segment();
+        mutate(() -> {
+            startWriting();
+            ChronicleLogView view = log;
             for (LogEntry entry : entries) {
                 if (writer.isFull()) {
                     roll(view);
@@ -152,29 +162,29 @@ final class ChronicleLogStore extends AbstractLogStore {
         // Starting a segment has synced the log's bounds, so obsolete segments can be deleted even if sync() is rarely
         // called.
         if (writer.segment() != before) {
-            deleteSegments(DELETED_AT_ONCE);
+            deleteSegments(MAX_DELETIONS_PER_SYNC);
         }
     }
 
     @Override
     protected void doTruncateSuffix(long from) throws IOException {
-        moveEnds(base(), log.position(from - 1));
+        changeBounds(base(), log.position(from - 1));
     }
 
     @Override
     protected void doTruncatePrefix(long through) throws IOException {
-        moveEnds(log.position(through), last());
+        changeBounds(log.position(through), last());
     }
 
     @Override
     protected void doReset(LogPosition newBase) throws IOException {
-        moveEnds(newBase, newBase);
+        changeBounds(newBase, newBase);
     }
 
-    private void moveEnds(LogPosition base, LogPosition last) throws IOException {
-        change(() -> {
-            begin();
-            LogView moved = writer.moveEnds(log, base, last);
+    private void changeBounds(LogPosition base, LogPosition last) throws IOException {
+        mutate(() -> {
+            startWriting();
+            ChronicleLogView moved = writer.writeBounds(log, base, last);
             mayDelete = true;
             return moved;
         });
@@ -182,18 +192,18 @@ final class ChronicleLogStore extends AbstractLogStore {
 
     @Override
     protected void doSync() throws IOException {
-        change(() -> {
-            begin();
+        mutate(() -> {
+            startWriting();
             writer.sync(log);
             return log;
         });
-        deleteSegments(DELETED_AT_ONCE);
+        deleteSegments(MAX_DELETIONS_PER_SYNC);
     }
 
     @Override
     public long read(long from, Predicate<LogEntry> sink) throws IOException {
         checkOpen();
-        try (LogReader reader = new LogReader(log)) {
+        try (ChronicleLogReader reader = new ChronicleLogReader(log)) {
             return reader.read(from, sink);
         }
     }
@@ -201,7 +211,7 @@ final class ChronicleLogStore extends AbstractLogStore {
     @Override
     public long sizeInBytes() {
         long bytes = writer.segment().bytes();
-        for (Segment segment : older) {
+        for (ChronicleSegment segment : olderSegments) {
             bytes += segment.bytes();
         }
         return bytes;
@@ -210,17 +220,17 @@ final class ChronicleLogStore extends AbstractLogStore {
     /** Deletes a few segments without live entries. A segment with any live entry stays. */
     @Override
     protected boolean doShrink() throws IOException {
-        change(() -> {
-            begin();
+        mutate(() -> {
+            startWriting();
             writer.sync(log);
             return log;
         });
-        if (deleteSegments(DELETED_AT_ONCE)) {
+        if (deleteSegments(MAX_DELETIONS_PER_SYNC)) {
             return true;
         }
         // An empty log starts a new segment, so that the next call can delete the current segment.
-        if (log.runs().size() == 0 && !writer.isFresh()) {
-            change(() -> {
+        if (log.runs().size() == 0 && !writer.isSegmentEmpty()) {
+            mutate(() -> {
                 roll(log);
                 return log;
             });
@@ -229,13 +239,13 @@ final class ChronicleLogStore extends AbstractLogStore {
         return false;
     }
 
-    private void roll(LogView view) throws IOException {
-        Segment full = writer.segment();
+    private void roll(ChronicleLogView view) throws IOException {
+        ChronicleSegment full = writer.segment();
         try {
             writer.roll(view);
         } finally {
             if (writer.segment() != full) {
-                older.add(full);
+                olderSegments.add(full);
                 mayDelete = true;
             }
         }
@@ -250,15 +260,16 @@ final class ChronicleLogStore extends AbstractLogStore {
      *
      * @return whether more obsolete segments may remain
      */
-    private boolean deleteSegments(int most) {
+    private boolean deleteSegments(int maxCount) {
         if (!mayDelete) {
             return false;
         }
         int deleted = 0;
         boolean failed = false;
-        Segment needed = writer.isBegun() || older.isEmpty() ? null : older.get(older.size() - 1);
-        for (Segment segment : dead(log, older)) {
-            if (deleted == most) {
+        ChronicleSegment needed =
+                writer.isStarted() || olderSegments.isEmpty() ? null : olderSegments.get(olderSegments.size() - 1);
+        for (ChronicleSegment segment : obsoleteSegments(log, olderSegments)) {
+            if (deleted == maxCount) {
                 break;
             }
             if (segment == needed) {
@@ -266,7 +277,7 @@ final class ChronicleLogStore extends AbstractLogStore {
             }
             try {
                 segment.delete(disk);
-                older.remove(segment);
+                olderSegments.remove(segment);
                 deleted++;
             } catch (IOException e) {
                 failed = true;
@@ -277,26 +288,26 @@ final class ChronicleLogStore extends AbstractLogStore {
         }
         deletionFailed = failed;
         if (deleted > 0) {
-            deleteEmptyQueues(directory, Segment.queueOf(writer.segment()));
+            deleteEmptyQueues(directory, ChronicleSegment.queueOf(writer.segment()));
             writer.refresh();
         }
-        mayDelete = failed || deleted == most;
-        return deleted == most;
+        mayDelete = failed || deleted == maxCount;
+        return deleted == maxCount;
     }
 
     private static void deleteEmptyQueues(Path directory, @Nullable Path used) {
         try {
-            Segment.deleteEmptyQueues(directory, used);
+            ChronicleSegment.deleteEmptyQueues(directory, used);
         } catch (IOException | UncheckedIOException e) {
             LOG.warn("can't delete an empty folder, will retry: {}", e.toString());
         }
     }
 
     /** Returns the segments without live entries. */
-    private static List<Segment> dead(LogView log, List<Segment> segments) {
-        Set<Segment> live = new HashSet<>();
+    private static List<ChronicleSegment> obsoleteSegments(ChronicleLogView log, List<ChronicleSegment> segments) {
+        Set<ChronicleSegment> live = new HashSet<>();
         for (int i = 0; i < log.runs().size(); i++) {
-            Segment segment = log.runs().get(i).segment();
+            ChronicleSegment segment = log.runs().get(i).segment();
             if (segment != null) {
                 live.add(segment);
             }
@@ -308,7 +319,7 @@ final class ChronicleLogStore extends AbstractLogStore {
     protected void closeFiles() throws IOException {
         try {
             if (!hasFailed()) {
-                writer.repeatEnds(log);
+                writer.repeatBounds(log);
             }
         } catch (IOException e) {
             LOG.warn(
@@ -319,7 +330,7 @@ final class ChronicleLogStore extends AbstractLogStore {
         try {
             writer.close();
         } finally {
-            for (Segment segment : older) {
+            for (ChronicleSegment segment : olderSegments) {
                 segment.close();
             }
             writer.segment().close();
@@ -328,13 +339,13 @@ final class ChronicleLogStore extends AbstractLogStore {
     }
 
     /** Writes a change to the log and returns the log's new state. */
-    private interface Change {
-        LogView make() throws IOException;
+    private interface LogMutation {
+        ChronicleLogView apply() throws IOException;
     }
 
-    private void change(Change change) throws IOException {
+    private void mutate(LogMutation change) throws IOException {
         try {
-            log = change.make();
+            log = change.apply();
         } catch (IOException e) {
             markFailed(e);
             throw e;

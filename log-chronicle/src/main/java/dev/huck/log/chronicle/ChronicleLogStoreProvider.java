@@ -32,8 +32,8 @@ public final class ChronicleLogStoreProvider implements LogStoreProvider {
         // The sync marker alone counts as a log: missing segments must be reported as damage, not replaced by an empty
         // log.
         try {
-            return Files.exists(directory.resolve(SyncedMark.FILE))
-                    || !Segment.queues(directory).isEmpty();
+            return Files.exists(directory.resolve(ChronicleSyncMarker.FILE))
+                    || !ChronicleSegment.queues(directory).isEmpty();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -41,7 +41,7 @@ public final class ChronicleLogStoreProvider implements LogStoreProvider {
 
     @Override
     public LogStore open(Path directory, Durability durability) throws IOException {
-        return ChronicleLogStore.open(directory, Disk.REAL, segmentBytes());
+        return ChronicleLogStore.open(directory, ChronicleDiskOperations.REAL, segmentBytes());
     }
 
     /** Returns the size of new segments, in bytes. */

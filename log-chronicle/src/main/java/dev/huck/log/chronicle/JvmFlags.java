@@ -9,7 +9,7 @@ import java.util.List;
  * unrelated errors, or treats the queue as read-only and reports that only in its own log.
  */
 final class JvmFlags {
-    private static final String SOME_CLASS_OF_CHRONICLE = "net.openhft.chronicle.core.Jvm";
+    private static final String CHRONICLE_CLASS = "net.openhft.chronicle.core.Jvm";
 
     private JvmFlags() {}
 
@@ -17,7 +17,7 @@ final class JvmFlags {
      * Disables Chronicle's usage analytics, its advertisements in the log, and its disk monitor thread, unless the user
      * has configured them.
      */
-    static void quiet() {
+    static void disableOptionalFeatures() {
         setIfAbsent("chronicle.analytics.disable");
         setIfAbsent("chronicle.announcer.disable");
         setIfAbsent("chronicle.disk.monitor.disable");
@@ -37,19 +37,19 @@ final class JvmFlags {
     static void check() throws IOException {
         Module chronicle;
         try {
-            chronicle = Class.forName(SOME_CLASS_OF_CHRONICLE, false, JvmFlags.class.getClassLoader())
+            chronicle = Class.forName(CHRONICLE_CLASS, false, JvmFlags.class.getClassLoader())
                     .getModule();
         } catch (ClassNotFoundException e) {
             throw new IOException("Chronicle Queue is not on the module path or the class path", e);
         }
-        List<String> missing = missing(Object.class.getModule(), chronicle);
+        List<String> missing = missingFlags(Object.class.getModule(), chronicle);
         if (!missing.isEmpty()) {
             throw new IOException("the log store 'chronicle' needs JVM flags that are missing; start the JVM with: "
                     + String.join(" ", missing));
         }
     }
 
-    private static List<String> missing(Module base, Module chronicle) {
+    private static List<String> missingFlags(Module base, Module chronicle) {
         String target = "=" + (chronicle.isNamed() ? chronicle.getName() : "ALL-UNNAMED");
         List<String> missing = new ArrayList<>();
         if (!base.isOpen("java.lang.reflect", chronicle)) {

@@ -18,7 +18,7 @@ class ChronicleLogStoreContractTest extends LogStoreContract {
 
     @Override
     protected List<String> jvmOptions() {
-        return Processes.shippedFlags();
+        return ChildJvmCommands.shippedFlags();
     }
 
     @Override
@@ -28,12 +28,12 @@ class ChronicleLogStoreContractTest extends LogStoreContract {
 
     @Override
     protected Optional<LogStoreFaults> faults() {
-        return Optional.of(new ChronicleFaults());
+        return Optional.of(new ChronicleFaultInjector());
     }
 
     @Override
     protected Optional<WatchedStores> watched() {
-        return Optional.of((directory, durability, steps) ->
-                ChronicleLogStore.open(directory, new WatchedDisk(steps), ChronicleLogStoreProvider.segmentBytes()));
+        return Optional.of((directory, durability, steps) -> ChronicleLogStore.open(
+                directory, new InstrumentedChronicleDisk(steps), ChronicleLogStoreProvider.segmentBytes()));
     }
 }

@@ -27,26 +27,27 @@ class ChronicleLogStoreTest {
     private Path directory;
 
     @Test
-    void threadsMayTakeTurnsAsTheWriter() throws Exception {
-        try (ChronicleLogStore store = Logs.open(directory)) {
+    void differentThreadsCanWriteOneAfterAnother() throws Exception {
+        try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             for (int index = 1; index <= 5; index++) {
                 long next = index;
-                inAThread(() -> store.append(Logs.entries(next, next, 1)));
-                inAThread(store::sync);
+                runInNewThread(() -> store.append(ChronicleTestLogs.entries(next, next, 1)));
+                runInNewThread(store::sync);
             }
-            inAThread(() -> store.truncateSuffix(5));
-            inAThread(() -> store.truncatePrefix(1));
-            inAThread(store::shrink);
-            assertEquals(Logs.described(Logs.entries(2, 4, 1)), Logs.read(store));
-            inAThread(store::close);
+            runInNewThread(() -> store.truncateSuffix(5));
+            runInNewThread(() -> store.truncatePrefix(1));
+            runInNewThread(store::shrink);
+            assertEquals(
+                    ChronicleTestLogs.described(ChronicleTestLogs.entries(2, 4, 1)), ChronicleTestLogs.read(store));
+            runInNewThread(store::close);
         }
     }
 
-    private interface Step {
+    private interface StoreOperation {
         void run() throws Exception;
     }
 
-    private static void inAThread(Step step) throws Exception {
+    private static void runInNewThread(StoreOperation step) throws Exception {
         List<Throwable> thrown = new ArrayList<>();
         Thread thread = new Thread(() -> {
             try {
@@ -61,66 +62,71 @@ class ChronicleLogStoreTest {
     }
 
     @Test
-    void compactionDeletesFilesAndWhatIsLeftSurvives() throws IOException {
-        try (ChronicleLogStore store = ChronicleLogStore.open(directory, Disk.REAL, Logs.ONE_ENTRY)) {
+    void compactionDeletesFilesAndRemainingEntriesSurviveReopening() throws IOException {
+        try (ChronicleLogStore store =
+                ChronicleLogStore.open(directory, ChronicleDiskOperations.REAL, ChronicleTestLogs.ONE_ENTRY_SEGMENT)) {
             for (int index = 1; index <= 20; index++) {
-                store.append(Logs.entries(index, index, index));
+                store.append(ChronicleTestLogs.entries(index, index, index));
             }
-            assertEquals(20, Logs.files(directory).size());
+            assertEquals(20, ChronicleTestLogs.segmentFiles(directory).size());
             store.truncatePrefix(15);
-            Logs.shrink(store);
-            assertEquals(5, Logs.files(directory).size(), "16 to 20; the new base is written behind 20");
+            ChronicleTestLogs.shrink(store);
+            assertEquals(
+                    5, ChronicleTestLogs.segmentFiles(directory).size(), "16 to 20; the new base is written behind 20");
         }
-        try (ChronicleLogStore store = Logs.open(directory)) {
+        try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             assertEquals(new LogPosition(15, 15), store.base());
             assertEquals(new LogPosition(20, 20), store.last());
             assertEquals(5, store.read(16, entry -> true));
-            store.append(Logs.entries(21, 22, 21));
+            store.append(ChronicleTestLogs.entries(21, 22, 21));
         }
-        try (ChronicleLogStore store = Logs.open(directory)) {
+        try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             assertEquals(7, store.read(16, entry -> true));
         }
-        List<Integer> numbers =
-                Segment.list(directory).stream().map(Segment::number).toList();
+        List<Integer> numbers = ChronicleSegment.list(directory).stream()
+                .map(ChronicleSegment::number)
+                .toList();
         assertEquals(numbers.size(), Set.copyOf(numbers).size(), "each segment has a number of its own: " + numbers);
     }
 
     @Test
-    void aSyncDeletesAFewFilesAtATime() throws IOException {
-        try (ChronicleLogStore store = ChronicleLogStore.open(directory, Disk.REAL, Logs.ONE_ENTRY)) {
-            store.append(Logs.entries(1, 9, 1));
+    void eachSyncDeletesAtMostTwoSegments() throws IOException {
+        try (ChronicleLogStore store =
+                ChronicleLogStore.open(directory, ChronicleDiskOperations.REAL, ChronicleTestLogs.ONE_ENTRY_SEGMENT)) {
+            store.append(ChronicleTestLogs.entries(1, 9, 1));
             store.truncatePrefix(8);
-            int files = Logs.files(directory).size();
+            int files = ChronicleTestLogs.segmentFiles(directory).size();
             store.sync();
-            assertEquals(files - 2, Logs.files(directory).size());
+            assertEquals(files - 2, ChronicleTestLogs.segmentFiles(directory).size());
             store.sync();
-            assertEquals(files - 4, Logs.files(directory).size());
+            assertEquals(files - 4, ChronicleTestLogs.segmentFiles(directory).size());
         }
     }
 
     @Test
-    void aLogThatIsEmptyShrinksToNothing() throws IOException {
-        try (ChronicleLogStore store = Logs.open(directory)) {
+    void emptyLogShrinksToOneSmallSegment() throws IOException {
+        try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             byte[] payload = new byte[100_000];
             for (int index = 1; index <= 100; index++) {
                 store.append(List.of(new LogEntry(index, 1, payload)));
             }
             assertTrue(store.sizeInBytes() > 10_000_000);
             store.truncatePrefix(100);
-            Logs.shrink(store);
+            ChronicleTestLogs.shrink(store);
             assertTrue(store.sizeInBytes() < 200_000, () -> store.sizeInBytes() + " bytes");
-            assertEquals(1, Logs.files(directory).size());
-            store.append(Logs.entries(101, 102, 1));
+            assertEquals(1, ChronicleTestLogs.segmentFiles(directory).size());
+            store.append(ChronicleTestLogs.entries(101, 102, 1));
         }
-        try (ChronicleLogStore store = Logs.open(directory)) {
+        try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             assertEquals(new LogPosition(100, 1), store.base());
-            assertEquals(Logs.described(Logs.entries(101, 102, 1)), Logs.read(store));
+            assertEquals(
+                    ChronicleTestLogs.described(ChronicleTestLogs.entries(101, 102, 1)), ChronicleTestLogs.read(store));
         }
     }
 
     @Test
-    void entriesOfEverySizeAreKept() throws IOException {
-        int part = QueueWriter.MAX_PAYLOAD;
+    void entriesOfEverySizeAreReadBackIntact() throws IOException {
+        int part = ChronicleQueueWriter.MAX_PAYLOAD_BYTES;
         int[] sizes = {0, 1, 2, 3, 4, 5, part - 1, part, part + 1, 2 * part, 2 * part + 1, 40 << 20, 7};
         List<LogEntry> entries = new ArrayList<>();
         for (int size : sizes) {
@@ -128,14 +134,14 @@ class ChronicleLogStoreTest {
             new Random(size).nextBytes(payload);
             entries.add(new LogEntry(entries.size() + 1, 1, payload));
         }
-        try (ChronicleLogStore store = Logs.open(directory)) {
+        try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             store.append(entries);
             assertEntries(entries, store);
         }
-        try (ChronicleLogStore store = Logs.open(directory)) {
+        try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             assertEntries(entries, store);
             store.truncateSuffix(12);
-            store.append(Logs.entries(12, 13, 2));
+            store.append(ChronicleTestLogs.entries(12, 13, 2));
             assertEquals(2, store.read(12, entry -> true));
         }
     }
@@ -154,9 +160,10 @@ class ChronicleLogStoreTest {
     }
 
     @Test
-    void aReadGoesOnUndisturbedWhileTheLogIsCompactedAndItsFilesAreDeleted() throws IOException {
-        try (ChronicleLogStore store = ChronicleLogStore.open(directory, Disk.REAL, Logs.ONE_ENTRY)) {
-            store.append(Logs.entries(1, 9, 1));
+    void readEndsEarlyWithoutErrorWhenCompactionDeletesItsFiles() throws IOException {
+        try (ChronicleLogStore store =
+                ChronicleLogStore.open(directory, ChronicleDiskOperations.REAL, ChronicleTestLogs.ONE_ENTRY_SEGMENT)) {
+            store.append(ChronicleTestLogs.entries(1, 9, 1));
             List<Long> read = new ArrayList<>();
             store.read(1, entry -> {
                 read.add(entry.index());
@@ -173,16 +180,16 @@ class ChronicleLogStoreTest {
     private static void compact(ChronicleLogStore store, long through) {
         try {
             store.truncatePrefix(through);
-            Logs.shrink(store);
+            ChronicleTestLogs.shrink(store);
         } catch (IOException e) {
             throw new AssertionError(e);
         }
     }
 
     @Test
-    void aReadHandsOverOneHistoryThoughTheLogIsTruncatedMeanwhile() throws IOException {
-        try (ChronicleLogStore store = Logs.open(directory)) {
-            store.append(Logs.entries(1, 9, 1));
+    void readDeliversOriginalEntriesDespiteConcurrentTruncation() throws IOException {
+        try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
+            store.append(ChronicleTestLogs.entries(1, 9, 1));
             List<String> read = new ArrayList<>();
             store.read(1, entry -> {
                 read.add(entry.index() + "@" + entry.term());
@@ -199,7 +206,7 @@ class ChronicleLogStoreTest {
     private static void replaceFrom(ChronicleLogStore store, long from) {
         try {
             store.truncateSuffix(from);
-            store.append(Logs.entries(from, 9, 2));
+            store.append(ChronicleTestLogs.entries(from, 9, 2));
         } catch (IOException e) {
             throw new AssertionError(e);
         }
@@ -212,8 +219,8 @@ class ChronicleLogStoreTest {
     @Test
     @Timeout(120)
     @Tag("ci")
-    void aMillionEntriesAreAFewThousandRuns() throws IOException {
-        try (ChronicleLogStore store = Logs.open(directory)) {
+    void millionEntriesAreIndexedByFewerThanTwoThousandRuns() throws IOException {
+        try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             for (int from = 1; from < 1_000_000; from += 10_000) {
                 List<LogEntry> entries = new ArrayList<>();
                 for (int index = from; index < from + 10_000; index++) {
@@ -225,22 +232,22 @@ class ChronicleLogStoreTest {
             // There are also enough runs that no read has to skip many entries.
             assertTrue(store.log.runs().size() > 1_000, () -> store.log.runs().size() + " runs");
         }
-        try (ChronicleLogStore store = Logs.open(directory)) {
+        try (ChronicleLogStore store = ChronicleTestLogs.open(directory)) {
             assertTrue(store.log.runs().size() < 2_000, () -> store.log.runs().size() + " runs");
             assertEquals(1_000_000, store.read(1, entry -> true));
         }
     }
 
     @Test
-    void aClosedLogIsNotRead() throws IOException {
-        ChronicleLogStore store = Logs.open(directory);
-        store.append(Logs.entries(1, 3, 1));
+    void readingAClosedLogFails() throws IOException {
+        ChronicleLogStore store = ChronicleTestLogs.open(directory);
+        store.append(ChronicleTestLogs.entries(1, 3, 1));
         store.close();
         assertThrows(IOException.class, () -> store.read(1, entry -> true));
     }
 
     @Test
-    void aDirectoryOfSomethingElseIsNoLog() throws IOException {
+    void directoryOfAnotherStoreIsNotRecognisedAsALog() throws IOException {
         Files.writeString(directory.resolve("data.mdb"), "x");
         assertFalse(new ChronicleLogStoreProvider().existsIn(directory));
         assertFalse(new ChronicleLogStoreProvider().existsIn(directory.resolve("missing")));
@@ -248,9 +255,9 @@ class ChronicleLogStoreTest {
 
     /** A process that is killed while it creates a log must leave a directory that this store recognises as its own. */
     @Test
-    void aDirectoryHoldsALogFromItsFirstFileOn() throws IOException {
+    void partiallyCreatedLogIsRecognisedAsALog() throws IOException {
         Files.createDirectory(directory.resolve(LogDirectory.LOCK)); // Makes locking fail.
-        assertThrows(IOException.class, () -> Logs.open(directory));
+        assertThrows(IOException.class, () -> ChronicleTestLogs.open(directory));
         assertTrue(new ChronicleLogStoreProvider().existsIn(directory));
     }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Opens a log in child JVMs, on the module path and on the class path, with and without the flags that Chronicle needs.
  */
 class JvmFlagsTest {
-    private static final Ended OPENED = new Ended("opened", "");
+    private static final ProcessOutput OPENED = new ProcessOutput("opened", "");
 
     @TempDir
     private Path folder;
@@ -26,48 +26,48 @@ class JvmFlagsTest {
     private Path log;
 
     @BeforeEach
-    void name() {
+    void chooseLogDirectory() {
         log = folder.resolve("log");
     }
 
     @Test
-    void theFlagsOfTheModulePathAreNamedAsTheyAreShipped() throws Exception {
+    void errorOnTheModulePathListsExactlyTheShippedFlags() throws Exception {
         List<String> flags = Files.readAllLines(Path.of("src/main/resources/META-INF/chronicle-jvm.args")).stream()
                 .filter(line -> !line.startsWith("#"))
                 .toList();
-        Ended ended = run(Processes.onTheModulePath(List.of(), log));
+        ProcessOutput output = run(ChildJvmCommands.onTheModulePath(List.of(), log));
         assertEquals(
                 "the log store 'chronicle' needs JVM flags that are missing; start the JVM with: "
                         + String.join(" ", flags),
-                ended.out);
-        assertEquals("", ended.err);
+                output.out);
+        assertEquals("", output.err);
         assertFalse(Files.exists(log), "no log may be created");
     }
 
     @Test
-    void theFlagsOfTheClassPathAreNamedAndEnough() throws Exception {
-        Ended ended = run(Processes.onTheClassPath(List.of(), log));
-        assertTrue(ended.out.contains("java.base/java.lang.reflect=ALL-UNNAMED"), ended.out);
-        List<String> flags = new ArrayList<>(Processes.flagsOfNewerJvms());
-        flags.addAll(List.of(ended.out.substring(ended.out.indexOf("--")).split(" ")));
-        assertEquals(OPENED, run(Processes.onTheClassPath(flags, log)));
+    void errorOnTheClassPathListsFlagsThatAreSufficient() throws Exception {
+        ProcessOutput output = run(ChildJvmCommands.onTheClassPath(List.of(), log));
+        assertTrue(output.out.contains("java.base/java.lang.reflect=ALL-UNNAMED"), output.out);
+        List<String> flags = new ArrayList<>(ChildJvmCommands.flagsOfNewerJvms());
+        flags.addAll(List.of(output.out.substring(output.out.indexOf("--")).split(" ")));
+        assertEquals(OPENED, run(ChildJvmCommands.onTheClassPath(flags, log)));
     }
 
     @Test
-    void withTheShippedFlagsNothingIsSaidOnStandardError() throws Exception {
-        assertEquals(OPENED, run(Processes.onTheModulePath(Processes.shippedFlags(), log)));
+    void shippedFlagsLeaveStandardErrorEmpty() throws Exception {
+        assertEquals(OPENED, run(ChildJvmCommands.onTheModulePath(ChildJvmCommands.shippedFlags(), log)));
     }
 
     @Test
-    void oneFlagIsNotEnough() throws Exception {
+    void errorListsTheRemainingFlagsIfOnlyOneIsGiven() throws Exception {
         List<String> flags = List.of("--add-opens", "java.base/java.lang.reflect=chronicle.core");
-        Ended ended = run(Processes.onTheModulePath(flags, log));
-        assertTrue(ended.out.contains(": --add-exports java.base/sun.nio.ch=chronicle.core"), ended.out);
+        ProcessOutput output = run(ChildJvmCommands.onTheModulePath(flags, log));
+        assertTrue(output.out.contains(": --add-exports java.base/sun.nio.ch=chronicle.core"), output.out);
     }
 
-    private record Ended(String out, String err) {}
+    private record ProcessOutput(String out, String err) {}
 
-    private Ended run(List<String> command) throws IOException, InterruptedException {
+    private ProcessOutput run(List<String> command) throws IOException, InterruptedException {
         Path out = folder.resolve("out");
         Path err = folder.resolve("err");
         Process process = new ProcessBuilder(command)
@@ -83,6 +83,6 @@ class JvmFlagsTest {
         List<String> errors = Files.readAllLines(err).stream()
                 .filter(line -> !line.startsWith("SLF4J")) // SLF4J warns that it has no logging backend.
                 .toList();
-        return new Ended(Files.readString(out).strip(), String.join("\n", errors));
+        return new ProcessOutput(Files.readString(out).strip(), String.join("\n", errors));
     }
 }

@@ -34,34 +34,34 @@ final class LmdbEnvironment implements Closeable {
      */
     static final long MAP_SIZE = 64L << 30;
 
-    private static final String NEW = "new";
+    private static final String STAGING_FOLDER = "new";
     private static final int MAX_READERS = 512;
     /** Size of LMDB's lock file: 64 bytes for each reader, plus overhead. */
     private static final int LOCK_BYTES = 64 * MAX_READERS + 4096;
 
     private final Path directory;
     private final Path file;
-    private final Disk disk;
-    private final LastCommit lastCommit;
+    private final LmdbDiskOperations disk;
+    private final LastCommitFile lastCommit;
     private final Durability durability;
 
     // Each open transaction holds the read lock. Resizing or closing the memory map takes the write lock, because LMDB
     // does not wait for readers, which would then read unmapped memory.
     private final ReentrantReadWriteLock transactions = new ReentrantReadWriteLock();
-    private Opened opened;
+    private OpenDatabases databases;
     private long mapSize;
     private boolean closed;
 
     // The id of the last transaction when the log was opened. It is not recorded as durable, because after a failed
     // sync the operating system may show a transaction that is not on disk.
-    private long found;
+    private long lastTransactionAtOpen;
 
     /** The handles of the open LMDB environment and its two databases. */
-    private record Opened(Env<ByteBuffer> env, Dbi<ByteBuffer> entries, Dbi<ByteBuffer> meta) {
-        static Opened of(Env<ByteBuffer> env, Disk disk, Path file) throws IOException {
+    private record OpenDatabases(Env<ByteBuffer> env, Dbi<ByteBuffer> entries, Dbi<ByteBuffer> meta) {
+        static OpenDatabases of(Env<ByteBuffer> env, LmdbDiskOperations disk, Path file) throws IOException {
             try {
-                disk.opened(file);
-                return new Opened(
+                disk.afterOpen(file);
+                return new OpenDatabases(
                         env,
                         disk.commit(file, () -> env.openDbi("entries", DbiFlags.MDB_CREATE)),
                         disk.commit(file, () -> env.openDbi("meta", DbiFlags.MDB_CREATE)));
@@ -73,38 +73,44 @@ final class LmdbEnvironment implements Closeable {
     }
 
     /** The body of a transaction. The body of a write transaction is run again if the memory map was full. */
-    interface Work<T> {
-        T in(Txn<ByteBuffer> transaction) throws IOException;
+    interface TransactionBody<T> {
+        T run(Txn<ByteBuffer> transaction) throws IOException;
     }
 
     private LmdbEnvironment(
-            Opened opened, Path directory, Disk disk, LastCommit lastCommit, Durability durability, long mapSize) {
-        this.opened = opened;
+            OpenDatabases databases,
+            Path directory,
+            LmdbDiskOperations disk,
+            LastCommitFile lastCommit,
+            Durability durability,
+            long mapSize) {
+        this.databases = databases;
         this.directory = directory;
         this.file = directory.resolve(DATA_FILE);
         this.disk = disk;
         this.lastCommit = lastCommit;
         this.durability = durability;
         this.mapSize = mapSize;
-        this.found = lastTransaction();
+        this.lastTransactionAtOpen = lastTransaction();
     }
 
     /**
      * Opens or creates the environment.
      *
-     * @param directory an existing directory that the caller has locked and {@linkplain DamagedFile checked for damage}
+     * @param directory an existing directory that the caller has locked and {@linkplain DataFileRepair checked for damage}
      * @param durability at {@code HIGH} each commit is fully synced. At lower levels LMDB omits the second of a
      *     commit's two syncs: a power failure may then undo the last commit, but never damages existing data
      * @param mapSize the initial size of the memory map in bytes
      */
-    static LmdbEnvironment open(Path directory, Disk disk, Durability durability, long mapSize) throws IOException {
+    static LmdbEnvironment open(Path directory, LmdbDiskOperations disk, Durability durability, long mapSize)
+            throws IOException {
         Path file = directory.resolve(DATA_FILE);
-        LastCommit lastCommit = LastCommit.open(directory, disk);
+        LastCommitFile lastCommit = LastCommitFile.open(directory, disk);
         try {
             if (!Files.exists(file) || Files.size(file) == 0) {
-                make(directory, disk, file, mapSize);
+                createDataFile(directory, disk, file, mapSize);
             }
-            lastCommit.begin();
+            lastCommit.beforeFirstCommit();
             return new LmdbEnvironment(
                     openFile(directory, disk, durability, mapSize), directory, disk, lastCommit, durability, mapSize);
         } catch (IOException | RuntimeException | Error e) {
@@ -117,31 +123,33 @@ final class LmdbEnvironment implements Closeable {
      * Creates LMDB's data file in a staging folder and moves the complete file into place. LMDB misinterprets a file
      * that a crash has left incomplete.
      */
-    private static void make(Path directory, Disk disk, Path file, long mapSize) throws IOException {
-        Path folder = directory.resolve(NEW);
-        Workshop.open(folder);
+    private static void createDataFile(Path directory, LmdbDiskOperations disk, Path file, long mapSize)
+            throws IOException {
+        Path folder = directory.resolve(STAGING_FOLDER);
+        StagingDirectory.createEmpty(folder);
         openFile(folder, disk, Durability.HIGH, mapSize).env().close();
         Files.move(folder.resolve(DATA_FILE), file, StandardCopyOption.ATOMIC_MOVE);
-        Workshop.delete(folder);
+        StagingDirectory.delete(folder);
     }
 
-    private static Opened openFile(Path directory, Disk disk, Durability durability, long mapSize) throws IOException {
+    private static OpenDatabases openFile(Path directory, LmdbDiskOperations disk, Durability durability, long mapSize)
+            throws IOException {
         Thread thread = Thread.currentThread();
         ClassLoader before = thread.getContextClassLoader();
         // lmdbjava and jnr find their native libraries and implementations through the thread's class loader.
         thread.setContextClassLoader(LmdbEnvironment.class.getClassLoader());
         try {
             fillLockFile(directory);
-            Env<ByteBuffer> env = Env.create(DirectBuffers.INSTANCE)
+            Env<ByteBuffer> env = Env.create(DirectBufferProxy.INSTANCE)
                     .setMapSize(mapSize)
                     .setMaxDbs(2)
                     .setMaxReaders(MAX_READERS)
-                    .open(NativePath.of(directory, Charset.defaultCharset()), flags(durability));
-            return Opened.of(env, disk, directory.resolve(DATA_FILE));
+                    .open(NativeEncodedPath.of(directory, Charset.defaultCharset()), flags(durability));
+            return OpenDatabases.of(env, disk, directory.resolve(DATA_FILE));
         } catch (LmdbException e) {
-            throw LmdbFailure.of(directory.resolve(DATA_FILE), "opening", e);
+            throw LmdbExceptionMapper.of(directory.resolve(DATA_FILE), "opening", e);
         } catch (LinkageError | UnsupportedOperationException e) {
-            throw new IOException(Natives.refusal(directory, e), e);
+            throw new IOException(LmdbLibraryLoader.loadFailureMessage(directory, e), e);
         } finally {
             thread.setContextClassLoader(before);
         }
@@ -172,7 +180,7 @@ final class LmdbEnvironment implements Closeable {
         return directory;
     }
 
-    Disk disk() {
+    LmdbDiskOperations disk() {
         return disk;
     }
 
@@ -182,31 +190,31 @@ final class LmdbEnvironment implements Closeable {
     }
 
     /**
-     * Returns the database of entries by index, see {@link EntryCodec}. Call this and {@link #meta} only within a
+     * Returns the database of entries by index, see {@link LmdbEntryCodec}. Call this and {@link #meta} only within a
      * transaction.
      */
     Dbi<ByteBuffer> entries() {
-        return opened.entries;
+        return databases.entries;
     }
 
-    /** Returns the database with the log's bounds, see {@link EndsCodec}. */
+    /** Returns the database with the log's bounds, see {@link LogBoundsCodec}. */
     Dbi<ByteBuffer> meta() {
-        return opened.meta;
+        return databases.meta;
     }
 
     /**
      * Runs a read-only transaction, which sees a consistent state of both databases. No LMDB buffer may escape from the
      * transaction.
      */
-    <T> T read(Work<T> work) throws IOException {
+    <T> T read(TransactionBody<T> work) throws IOException {
         transactions.readLock().lock();
         try {
             checkOpen();
             try (Txn<ByteBuffer> transaction = beginRead()) {
-                return work.in(transaction);
+                return work.run(transaction);
             }
         } catch (LmdbException e) {
-            throw LmdbFailure.of(file, "reading", e);
+            throw LmdbExceptionMapper.of(file, "reading", e);
         } finally {
             transactions.readLock().unlock();
         }
@@ -219,7 +227,7 @@ final class LmdbEnvironment implements Closeable {
      */
     private Txn<ByteBuffer> beginRead() {
         while (true) {
-            Txn<ByteBuffer> transaction = opened.env.txnRead();
+            Txn<ByteBuffer> transaction = databases.env.txnRead();
             if (lastTransaction() - transaction.getId() < 2) {
                 return transaction;
             }
@@ -228,30 +236,30 @@ final class LmdbEnvironment implements Closeable {
     }
 
     /** Runs a write transaction, which changes both databases atomically. */
-    <T> T write(Work<T> work) throws IOException {
+    <T> T write(TransactionBody<T> work) throws IOException {
         while (true) {
             try {
                 return tryWrite(work);
             } catch (Env.MapFullException e) {
                 grow();
             } catch (LmdbException e) {
-                throw LmdbFailure.of(file, "writing", e);
+                throw LmdbExceptionMapper.of(file, "writing", e);
             }
         }
     }
 
-    private <T> T tryWrite(Work<T> work) throws IOException {
+    private <T> T tryWrite(TransactionBody<T> work) throws IOException {
         transactions.readLock().lock();
         try {
             checkOpen();
-            try (Txn<ByteBuffer> transaction = opened.env.txnWrite()) {
-                T result = work.in(transaction);
+            try (Txn<ByteBuffer> transaction = databases.env.txnWrite()) {
+                T result = work.run(transaction);
                 disk.commit(file, () -> {
                     transaction.commit();
                     return result;
                 });
                 // Each commit syncs all earlier data, but syncs its own meta page only at durability HIGH.
-                reached(lastTransaction() - (durability == Durability.HIGH ? 0 : 1));
+                recordDurableTransaction(lastTransaction() - (durability == Durability.HIGH ? 0 : 1));
                 return result;
             }
         } finally {
@@ -259,18 +267,18 @@ final class LmdbEnvironment implements Closeable {
         }
     }
 
-    private void reached(long transaction) throws IOException {
-        if (transaction > found) {
-            lastCommit.reached(transaction);
+    private void recordDurableTransaction(long transaction) throws IOException {
+        if (transaction > lastTransactionAtOpen) {
+            lastCommit.advanceTo(transaction);
         }
     }
 
     /**
      * Returns the id of the last committed transaction. Each transaction also stores its id in the bounds record, see
-     * {@link EndsCodec}.
+     * {@link LogBoundsCodec}.
      */
     long lastTransaction() {
-        return opened.env.info().lastTransactionId;
+        return databases.env.info().lastTransactionId;
     }
 
     private void grow() throws IOException {
@@ -278,7 +286,7 @@ final class LmdbEnvironment implements Closeable {
         try {
             checkOpen();
             mapSize = Math.multiplyExact(mapSize, 2);
-            opened.env.setMapSize(mapSize);
+            databases.env.setMapSize(mapSize);
         } catch (ArithmeticException | LmdbException e) {
             throw new IOException("growing the map of " + file + " beyond " + mapSize + " bytes failed: " + e, e);
         } finally {
@@ -291,10 +299,10 @@ final class LmdbEnvironment implements Closeable {
         transactions.readLock().lock();
         try {
             checkOpen();
-            disk.sync(file, () -> opened.env.sync(true));
-            reached(lastTransaction());
+            disk.sync(file, () -> databases.env.sync(true));
+            recordDurableTransaction(lastTransaction());
         } catch (LmdbException e) {
-            throw LmdbFailure.of(file, "syncing", e);
+            throw LmdbExceptionMapper.of(file, "syncing", e);
         } finally {
             transactions.readLock().unlock();
         }
@@ -317,15 +325,15 @@ final class LmdbEnvironment implements Closeable {
         try {
             checkOpen();
             closed = true;
-            opened.env.close();
+            databases.env.close();
             try {
                 // After a crash either data file may be in place, and their transaction ids differ, so no id is
                 // recorded meanwhile.
-                lastCommit.replaced(0);
+                lastCommit.resetTo(0);
                 Files.move(newer, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
                 disk.syncDirectory(directory);
-                lastCommit.reached(transaction);
-                found = transaction;
+                lastCommit.advanceTo(transaction);
+                lastTransactionAtOpen = transaction;
             } finally {
                 reopen();
             }
@@ -340,10 +348,10 @@ final class LmdbEnvironment implements Closeable {
      */
     private void reopen() throws IOException {
         try {
-            opened = openFile(directory, disk, durability, mapSize);
+            databases = openFile(directory, disk, durability, mapSize);
             closed = false;
         } catch (IOException e) {
-            opened = openFile(directory, disk, durability, mapSize);
+            databases = openFile(directory, disk, durability, mapSize);
             closed = false;
             throw e;
         }
@@ -365,7 +373,7 @@ final class LmdbEnvironment implements Closeable {
         try {
             if (!closed) {
                 closed = true;
-                opened.env.close();
+                databases.env.close();
             }
             lastCommit.close();
         } finally {

@@ -1,7 +1,7 @@
 package dev.huck.log.lmdb;
 
 import dev.huck.raft.api.Durability;
-import dev.huck.raft.api.internal.AbstractLogStore;
+import dev.huck.raft.api.spi.AbstractLogStore;
 import dev.huck.raft.api.spi.LogDirectory;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
@@ -33,29 +33,29 @@ final class LmdbLogStore extends AbstractLogStore {
 
     // Each append deletes this many compacted records, or twice as many as it adds if that is more, so that deletion
     // catches up.
-    private static final int MIN_DELETED = 512;
-    private static final int MAX_DELETED = 5_000;
+    private static final int MIN_DELETIONS_PER_APPEND = 512;
+    private static final int MAX_DELETIONS_PER_TRANSACTION = 5_000;
 
     private final LmdbEnvironment environment;
     private final Durability durability;
-    private final EntryCodec entryCodec;
-    private final EndsCodec endsCodec;
-    private final Truncations truncations = new Truncations();
+    private final LmdbEntryCodec entryCodec;
+    private final LogBoundsCodec boundsCodec;
+    private final TruncationTracker truncations = new TruncationTracker();
 
-    private boolean foundSynced;
-    private @Nullable SmallerFile smaller;
+    private boolean recoveredDataSynced;
+    private @Nullable DataFileShrinker shrinker;
     private boolean endChecked;
 
     // Both bounds are in one object, so that a reader never sees an old base together with a new last entry.
-    private volatile StoredLog stored;
+    private volatile LmdbLogState stored;
 
     private LmdbLogStore(
-            LogDirectory directoryLock, LmdbEnvironment environment, Durability durability, StoredLog stored) {
+            LogDirectory directoryLock, LmdbEnvironment environment, Durability durability, LmdbLogState stored) {
         super(environment.file(), directoryLock);
         this.environment = environment;
         this.durability = durability;
-        this.entryCodec = new EntryCodec(environment.file());
-        this.endsCodec = new EndsCodec(environment.file());
+        this.entryCodec = new LmdbEntryCodec(environment.file());
+        this.boundsCodec = new LogBoundsCodec(environment.file());
         this.stored = stored;
     }
 
@@ -64,22 +64,23 @@ final class LmdbLogStore extends AbstractLogStore {
      *
      * @param mapSize the initial size of the memory map in bytes
      */
-    static LogStore open(Path directory, Disk disk, Durability durability, long mapSize) throws IOException {
+    static LogStore open(Path directory, LmdbDiskOperations disk, Durability durability, long mapSize)
+            throws IOException {
         Path real = LogDirectory.make(directory);
         LogDirectory.checkUsable(
-                real, LogDirectory.LOCK, LmdbEnvironment.DATA_FILE, LmdbEnvironment.LOCK_FILE, LastCommit.FILE);
-        LastCommit.create(real);
+                real, LogDirectory.LOCK, LmdbEnvironment.DATA_FILE, LmdbEnvironment.LOCK_FILE, LastCommitFile.FILE);
+        LastCommitFile.create(real);
         return lockAndOpen(real, lock -> {
-            Natives.prepare(real);
-            SmallerFile.delete(real);
-            DamagedFile.replace(real, disk, mapSize);
+            LmdbLibraryLoader.prepare(real);
+            DataFileShrinker.deleteLeftovers(real);
+            DataFileRepair.repairIfDamaged(real, disk, mapSize);
             return open(lock, LmdbEnvironment.open(real, disk, durability, mapSize), durability);
         });
     }
 
     static LogStore open(LogDirectory lock, LmdbEnvironment environment, Durability durability) throws IOException {
         try {
-            StoredLog stored = StoredLog.loadOrCreate(environment);
+            LmdbLogState stored = LmdbLogState.loadOrCreate(environment);
             return new LmdbLogStore(lock, environment, durability, stored);
         } catch (IOException | RuntimeException | Error e) {
             environment.close();
@@ -110,8 +111,9 @@ final class LmdbLogStore extends AbstractLogStore {
     private void appendTransaction(List<LogEntry> entries) throws IOException {
         LogEntry newest = entries.get(entries.size() - 1);
         change(transaction -> {
-            checkEnd(transaction);
-            boolean pending = deletePending(transaction, Math.max(MIN_DELETED, 2 * entries.size()));
+            deleteRecordsBeyondEnd(transaction);
+            boolean pending =
+                    deleteCompactedRecords(transaction, Math.max(MIN_DELETIONS_PER_APPEND, 2 * entries.size()));
             for (LogEntry entry : entries) {
                 ByteBuffer key = entryCodec.key(entry.index());
                 int bytes = entryCodec.valueBytes(entry);
@@ -120,7 +122,8 @@ final class LmdbLogStore extends AbstractLogStore {
             }
             LogPosition newLast = new LogPosition(newest.index(), newest.term());
             return put(
-                    transaction, new StoredLog(base(), newLast, stored.terms().with(entries), pending));
+                    transaction,
+                    new LmdbLogState(base(), newLast, stored.terms().with(entries), pending));
         });
         endChecked = true;
     }
@@ -128,9 +131,9 @@ final class LmdbLogStore extends AbstractLogStore {
     /**
      * Deletes records whose damaged key sorts after the last entry, because LMDB would refuse to append before them.
      */
-    private void checkEnd(Txn<ByteBuffer> transaction) {
+    private void deleteRecordsBeyondEnd(Txn<ByteBuffer> transaction) {
         if (!endChecked) {
-            try (Records records = records(transaction)) {
+            try (EntryCursor records = records(transaction)) {
                 records.deleteFrom(last().index() + 1);
             }
         }
@@ -150,30 +153,30 @@ final class LmdbLogStore extends AbstractLogStore {
     protected void doTruncateSuffix(long from) throws IOException {
         LogPosition newLast = position(from - 1);
         truncate(from, transaction -> {
-            try (Records records = records(transaction)) {
+            try (EntryCursor records = records(transaction)) {
                 records.deleteFrom(from);
             }
-            Terms terms = stored.terms().before(from);
-            return put(transaction, new StoredLog(base(), newLast, terms, stored.pending()));
+            TermHistory terms = stored.terms().truncatedFrom(from);
+            return put(transaction, new LmdbLogState(base(), newLast, terms, stored.hasCompactedRecords()));
         });
-        if (smaller != null) {
-            smaller.truncated(from);
+        if (shrinker != null) {
+            shrinker.onSuffixTruncated(from);
         }
     }
 
     @Override
     protected void doTruncatePrefix(long through) throws IOException {
         LogPosition newBase = position(through);
-        change(transaction -> put(transaction, new StoredLog(newBase, last(), stored.terms(), true)));
+        change(transaction -> put(transaction, new LmdbLogState(newBase, last(), stored.terms(), true)));
     }
 
     @Override
     protected void doReset(LogPosition newBase) throws IOException {
         truncate(0, transaction -> {
             environment.entries().drop(transaction);
-            return put(transaction, StoredLog.empty(newBase));
+            return put(transaction, LmdbLogState.empty(newBase));
         });
-        dropSmaller();
+        abortShrinking();
     }
 
     @Override
@@ -181,13 +184,13 @@ final class LmdbLogStore extends AbstractLogStore {
         // At HIGH every commit is already synced. But the data that existed when the log was opened may be unsynced,
         // whichever process wrote it. Opening does not sync that data: a failed open would be retried, and the
         // operating system could then falsely report a successful sync.
-        if (!foundSynced || durability != Durability.HIGH) {
+        if (!recoveredDataSynced || durability != Durability.HIGH) {
             syncEnvironment();
         }
     }
 
     private void syncEnvironment() throws IOException {
-        if (!foundSynced) {
+        if (!recoveredDataSynced) {
             // After a failed sync the operating system may cache a version of one of LMDB's two meta pages that it
             // never writes to disk. Two transactions rewrite both meta pages.
             for (int i = 0; i < 2; i++) {
@@ -196,9 +199,9 @@ final class LmdbLogStore extends AbstractLogStore {
         }
         try {
             environment.sync();
-            if (!foundSynced) {
+            if (!recoveredDataSynced) {
                 environment.syncDirectory();
-                foundSynced = true;
+                recoveredDataSynced = true;
             }
         } catch (IOException | RuntimeException | Error e) {
             markFailed(e);
@@ -208,7 +211,7 @@ final class LmdbLogStore extends AbstractLogStore {
 
     @Override
     public long read(long from, Predicate<LogEntry> sink) throws IOException {
-        return new LogReader(environment, truncations).read(from, sink);
+        return new LmdbLogReader(environment, truncations).read(from, sink);
     }
 
     /** {@inheritDoc} The size includes the free pages of the data file, which LMDB reuses. */
@@ -222,37 +225,37 @@ final class LmdbLogStore extends AbstractLogStore {
      */
     @Override
     protected boolean doShrink() throws IOException {
-        if (stored.pending()) {
+        if (stored.hasCompactedRecords()) {
             change(transaction -> {
-                boolean more = deletePending(transaction, MAX_DELETED);
-                return put(transaction, new StoredLog(base(), last(), stored.terms(), more));
+                boolean more = deleteCompactedRecords(transaction, MAX_DELETIONS_PER_TRANSACTION);
+                return put(transaction, new LmdbLogState(base(), last(), stored.terms(), more));
             });
             return true;
         }
-        return copyPiece();
+        return copyNextChunk();
     }
 
-    private boolean copyPiece() throws IOException {
-        SmallerFile copy = smaller;
+    private boolean copyNextChunk() throws IOException {
+        DataFileShrinker copy = shrinker;
         try {
             if (copy == null) {
-                if (!SmallerFile.isWorthwhile(environment)) {
+                if (!DataFileShrinker.isWorthwhile(environment)) {
                     return false;
                 }
-                copy = new SmallerFile(environment);
-                smaller = copy;
+                copy = new DataFileShrinker(environment);
+                shrinker = copy;
             }
-            if (copy.copyPiece(stored)) {
+            if (copy.copyChunk(stored)) {
                 return true;
             }
         } catch (IOException e) {
             LOG.warn("can't shorten the file {}, keeping it as it is: {}", environment.file(), e.toString());
-            dropSmaller();
+            abortShrinking();
             return false;
         }
-        smaller = null;
+        shrinker = null;
         try {
-            copy.takeOver();
+            copy.replaceOriginal();
         } catch (IOException | RuntimeException | Error e) {
             markFailed(e);
             throw e;
@@ -260,9 +263,9 @@ final class LmdbLogStore extends AbstractLogStore {
         return false;
     }
 
-    private void dropSmaller() {
-        SmallerFile dropped = smaller;
-        smaller = null;
+    private void abortShrinking() {
+        DataFileShrinker dropped = shrinker;
+        shrinker = null;
         if (dropped != null) {
             try {
                 dropped.close();
@@ -274,7 +277,7 @@ final class LmdbLogStore extends AbstractLogStore {
 
     @Override
     protected void closeFiles() throws IOException {
-        dropSmaller();
+        abortShrinking();
         environment.close();
     }
 
@@ -287,28 +290,29 @@ final class LmdbLogStore extends AbstractLogStore {
             return base();
         }
         return environment.read(transaction -> {
-            try (Records records = records(transaction)) {
+            try (EntryCursor records = records(transaction)) {
                 return records.position(stored, index);
             }
         });
     }
 
-    private Records records(Txn<ByteBuffer> transaction) {
-        return new Records(environment, entryCodec, stored.terms(), transaction);
+    private EntryCursor records(Txn<ByteBuffer> transaction) {
+        return new EntryCursor(environment, entryCodec, stored.terms(), transaction);
     }
 
-    private StoredLog put(Txn<ByteBuffer> transaction, StoredLog log) {
-        endsCodec.put(environment.meta(), transaction, log);
+    private LmdbLogState put(Txn<ByteBuffer> transaction, LmdbLogState log) {
+        boundsCodec.put(environment.meta(), transaction, log);
         return log;
     }
 
     /** Deletes some of the compacted records, and returns whether more remain. */
-    private boolean deletePending(Txn<ByteBuffer> transaction, int most) {
-        if (!stored.pending()) {
+    private boolean deleteCompactedRecords(Txn<ByteBuffer> transaction, int maxCount) {
+        if (!stored.hasCompactedRecords()) {
             return false;
         }
-        try (Records records = records(transaction)) {
-            return records.deleteThrough(base().index(), Math.min(most, MAX_DELETED), last().index());
+        try (EntryCursor records = records(transaction)) {
+            return records.deleteThrough(
+                    base().index(), Math.min(maxCount, MAX_DELETIONS_PER_TRANSACTION), last().index());
         }
     }
 
@@ -316,8 +320,8 @@ final class LmdbLogStore extends AbstractLogStore {
      * Runs a change that removes entries, and notifies concurrent readers that may already have delivered those
      * entries.
      */
-    private void truncate(long from, LmdbEnvironment.Work<StoredLog> work) throws IOException {
-        Truncations.Mark mark = truncations.begin(from);
+    private void truncate(long from, LmdbEnvironment.TransactionBody<LmdbLogState> work) throws IOException {
+        TruncationTracker.TruncationNode mark = truncations.begin(from);
         try {
             change(work);
         } finally {
@@ -325,7 +329,7 @@ final class LmdbLogStore extends AbstractLogStore {
         }
     }
 
-    private void change(LmdbEnvironment.Work<StoredLog> work) throws IOException {
+    private void change(LmdbEnvironment.TransactionBody<LmdbLogState> work) throws IOException {
         try {
             stored = environment.write(work);
         } catch (IOException | RuntimeException | Error e) {

@@ -27,16 +27,16 @@ public final class LmdbLogStoreProvider implements LogStoreProvider {
     public boolean existsIn(Path directory) {
         // Either file counts as a log: a missing data file must be reported as damage, not replaced by an empty log.
         return Files.exists(directory.resolve(LmdbEnvironment.DATA_FILE))
-                || Files.exists(directory.resolve(LastCommit.FILE));
+                || Files.exists(directory.resolve(LastCommitFile.FILE));
     }
 
     @Override
     public LogStore open(Path directory, Durability durability) throws IOException {
-        return LmdbLogStore.open(directory, Disk.REAL, durability, LmdbEnvironment.MAP_SIZE);
+        return LmdbLogStore.open(directory, LmdbDiskOperations.REAL, durability, LmdbEnvironment.MAP_SIZE);
     }
 
     @Override
     public Optional<String> findDamage(Path directory) throws IOException {
-        return DamagedFile.find(directory);
+        return DataFileRepair.findDamage(directory);
     }
 }

@@ -23,7 +23,7 @@ class LmdbLogStoreContractTest extends LogStoreContract {
     private static Path temporaryOfKilledProcesses;
 
     @AfterEach
-    void aKilledProcessLeavesNothingInTheTemporaryFolder() throws IOException {
+    void assertTemporaryFolderIsEmpty() throws IOException {
         try (Stream<Path> left = Files.list(temporaryOfKilledProcesses)) {
             assertEquals(List.of(), left.toList());
         }
@@ -41,12 +41,12 @@ class LmdbLogStoreContractTest extends LogStoreContract {
 
     @Override
     protected Optional<LogStoreFaults> faults() {
-        return Optional.of(new LmdbFaults());
+        return Optional.of(new LmdbFaultInjector());
     }
 
     @Override
     protected Optional<WatchedStores> watched() {
-        return Optional.of((directory, durability, steps) ->
-                LmdbLogStore.open(directory, new WatchedDisk(steps, durability), durability, LmdbEnvironment.MAP_SIZE));
+        return Optional.of((directory, durability, steps) -> LmdbLogStore.open(
+                directory, new InstrumentedLmdbDisk(steps, durability), durability, LmdbEnvironment.MAP_SIZE));
     }
 }

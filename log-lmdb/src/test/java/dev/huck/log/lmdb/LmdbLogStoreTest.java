@@ -35,7 +35,7 @@ class LmdbLogStoreTest {
     private Path directory;
 
     @Test
-    void theMapGrowsWhenItIsFull() throws IOException {
+    void memoryMapGrowsWhenItIsFull() throws IOException {
         try (LogStore store = open(SMALL_MAP)) {
             for (int i = 1; i <= 500; i++) {
                 store.append(entries(i, i, 20_000));
@@ -49,7 +49,7 @@ class LmdbLogStoreTest {
 
     /** Opening the same data file twice in one process would damage the file. */
     @Test
-    void aDirectoryIsOpenedOnceWhateverItIsCalled() throws IOException {
+    void directoryCannotBeOpenedTwiceUnderDifferentPaths() throws IOException {
         Path link = Files.createSymbolicLink(directory.resolve("link"), directory.resolve("log"));
         LmdbLogStoreProvider provider = new LmdbLogStoreProvider();
         try (LogStore store = provider.open(directory.resolve("log"), Durability.HIGH)) {
@@ -64,9 +64,9 @@ class LmdbLogStoreTest {
     }
 
     @Test
-    void whatIsAppendedTogetherIsOneTransaction() throws IOException {
+    void oneAppendOfManyEntriesIsOneTransaction() throws IOException {
         LmdbEnvironment environment =
-                LmdbEnvironment.open(directory, Disk.REAL, Durability.HIGH, LmdbEnvironment.MAP_SIZE);
+                LmdbEnvironment.open(directory, LmdbDiskOperations.REAL, Durability.HIGH, LmdbEnvironment.MAP_SIZE);
         LogDirectory lock = LogDirectory.lock(directory.toRealPath());
         try (LogStore store = LmdbLogStore.open(lock, environment, Durability.HIGH)) {
             long before = environment.read(Txn::getId);
@@ -77,7 +77,7 @@ class LmdbLogStoreTest {
     }
 
     @Test
-    void aReadThatIsUnderWayHoldsUpNeitherChangesNorTheGrowingOfTheMap() throws IOException {
+    void runningReadBlocksNeitherAppendsNorMapGrowth() throws IOException {
         try (LogStore store = open(SMALL_MAP)) {
             store.append(entries(1, 400, 10));
             long count = store.read(1, entry -> append(store, 20_000));
@@ -86,7 +86,7 @@ class LmdbLogStoreTest {
     }
 
     @Test
-    void aReadThatBeganBeforeATruncationEndsInFrontOfIt() throws IOException {
+    void readEndsEarlyIfDeliveredEntriesAreTruncated() throws IOException {
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             store.append(entries(1, 1000, 10));
             List<Long> read = new ArrayList<>();
@@ -101,7 +101,7 @@ class LmdbLogStoreTest {
     }
 
     @Test
-    void aReadThatBeganBeforeATruncationFurtherOnGoesOnToTheNewEnd() throws IOException {
+    void readContinuesToTheNewEndIfOnlyLaterEntriesAreTruncated() throws IOException {
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             store.append(entries(1, 1000, 10));
             List<Long> read = new ArrayList<>();
@@ -116,35 +116,35 @@ class LmdbLogStoreTest {
     }
 
     @Test
-    void recordsBelowTheBaseAreDeletedByLaterAppends() throws IOException {
+    void compactedRecordsAreDeletedByLaterAppends() throws IOException {
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             store.append(entries(1, 3000, 10));
             store.truncatePrefix(2900);
         }
-        assertEquals(3000, records());
+        assertEquals(3000, countRecords());
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             assertEquals(new LogPosition(2900, 1), store.base());
             assertEquals(0, store.read(2900, entry -> true));
             store.append(entries(3001, 3001, 10));
         }
-        assertEquals(3001 - 512, records());
+        assertEquals(3001 - 512, countRecords());
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             for (int i = 3002; i <= 3010; i++) {
                 store.append(entries(i, i, 10));
             }
             assertEquals(110, store.read(2901, entry -> true));
         }
-        assertEquals(110, records());
+        assertEquals(110, countRecords());
     }
 
     @Test
-    void shrinkingDeletesTheRecordsBelowTheBase() throws IOException {
+    void shrinkDeletesCompactedRecords() throws IOException {
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             store.append(entries(1, 25_000, 10));
             store.truncatePrefix(24_999);
             shrink(store);
         }
-        assertEquals(1, records());
+        assertEquals(1, countRecords());
     }
 
     static void shrink(LogStore store) throws IOException {
@@ -155,11 +155,11 @@ class LmdbLogStoreTest {
     }
 
     /** Makes one disk step fail, after a given number of successful steps. */
-    private static final class FailingStep implements DiskSteps {
-        private int left = Integer.MAX_VALUE;
+    private static final class StepFailureInjector implements DiskSteps {
+        private int stepsUntilFailure = Integer.MAX_VALUE;
 
         private void step() throws IOException {
-            if (left-- == 0) {
+            if (stepsUntilFailure-- == 0) {
                 throw new IOException("planned");
             }
         }
@@ -185,24 +185,24 @@ class LmdbLogStoreTest {
     }
 
     @Test
-    void readsGoOnWhateverStepOfPuttingAShorterFileInItsPlaceFails(@TempDir Path folder) throws IOException {
+    void readsStillWorkAfterAFailureAtAnyStepOfShrinking(@TempDir Path folder) throws IOException {
         int steps = 0;
         int failures = 0;
         boolean all = false;
         while (!all) {
             Path log = folder.resolve("" + steps);
-            FailingStep failing = new FailingStep();
-            WatchedDisk disk = new WatchedDisk(failing, Durability.HIGH);
+            StepFailureInjector failing = new StepFailureInjector();
+            InstrumentedLmdbDisk disk = new InstrumentedLmdbDisk(failing, Durability.HIGH);
             try (LogStore store = LmdbLogStore.open(log, disk, Durability.HIGH, LmdbEnvironment.MAP_SIZE)) {
                 store.append(List.of(new LogEntry(1, 1, new byte[3 << 20]), new LogEntry(2, 1, new byte[100])));
                 store.truncatePrefix(1);
-                failing.left = steps++;
+                failing.stepsUntilFailure = steps++;
                 try {
                     shrink(store);
                 } catch (IOException e) {
                     failures++; // A failure during the copy is not thrown; it only aborts the attempt.
                 }
-                all = failing.left >= 0;
+                all = failing.stepsUntilFailure >= 0;
                 assertEquals(1, store.read(2, entry -> true), "after a failure at step " + steps);
             }
         }
@@ -212,34 +212,34 @@ class LmdbLogStoreTest {
 
     /** The copy takes several chunks. Between the chunks the log is truncated, compacted, appended to and read. */
     @Test
-    void aFileThatIsMostlyFreeGetsShorterWhileTheLogIsUsed() throws IOException {
+    void mostlyFreeDataFileShrinksWhileTheLogIsUsed() throws IOException {
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             store.append(entries(1, 20_000, 1000));
             store.truncatePrefix(15_000);
             long before = store.sizeInBytes();
             long next = 20_001;
-            int pieces = 0;
+            int chunks = 0;
             List<Long> read = new ArrayList<>();
             while (store.shrink()) {
-                pieces++;
-                if (pieces % 3 == 0) {
+                chunks++;
+                if (chunks % 3 == 0) {
                     store.truncateSuffix(next - 100);
                     store.append(entries(next - 100, next + 9, 1000));
                     next += 10;
                 }
-                if (pieces == 5) {
+                if (chunks == 5) {
                     store.truncatePrefix(15_500);
                     store.read(15_501, entry -> read.add(entry.index()) && entry.index() < 15_510);
                 }
             }
-            assertTrue(pieces > 6, "in " + pieces + " pieces");
+            assertTrue(chunks > 6, "in " + chunks + " pieces");
             assertTrue(store.sizeInBytes() < before / 2, "from " + before + " to " + store.sizeInBytes());
             assertEquals(new LogPosition(15_500, 1), store.base());
             assertEquals(next - 1, store.last().index());
             assertEquals(next - 15_501, store.read(15_501, entry -> entry.payload().length == 1000));
             assertFalse(store.shrink(), "there is nothing left to do");
             store.append(entries(next, next, 1000));
-            assertEquals(List.of(), smaller());
+            assertEquals(List.of(), shrinkFolders());
         }
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             assertEquals(store.last().index() - 15_500, store.read(15_501, entry -> true));
@@ -247,7 +247,7 @@ class LmdbLogStoreTest {
     }
 
     @Test
-    void aReadGoesOnInTheShorterFile() throws IOException {
+    void runningReadContinuesAfterTheDataFileIsReplaced() throws IOException {
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             store.append(entries(1, 10_000, 1000));
             store.truncatePrefix(9_000);
@@ -268,48 +268,48 @@ class LmdbLogStoreTest {
 
     /** A process that is killed while it shrinks the data file leaves a partial copy behind. */
     @Test
-    void aShorterFileThatIsNotFinishedIsDeletedByTheNextStart() throws IOException {
+    void unfinishedCopyOfTheDataFileIsDeletedByResetAndByTheNextOpen() throws IOException {
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             store.append(entries(1, 10_000, 1000));
             store.truncatePrefix(7_000);
-            while (smaller().isEmpty()) {
+            while (shrinkFolders().isEmpty()) {
                 assertTrue(store.shrink());
             }
             store.reset(new LogPosition(7, 1));
-            assertEquals(List.of(), smaller(), "a reset must discard the copy");
+            assertEquals(List.of(), shrinkFolders(), "a reset must discard the copy");
         }
         Files.createDirectory(directory.resolve("smaller"));
         Files.write(directory.resolve("smaller").resolve("data.mdb"), new byte[100]);
         open(LmdbEnvironment.MAP_SIZE).close();
-        assertEquals(List.of(), smaller());
+        assertEquals(List.of(), shrinkFolders());
     }
 
-    private List<String> smaller() throws IOException {
+    private List<String> shrinkFolders() throws IOException {
         return files().stream().filter("smaller"::equals).toList();
     }
 
     @Test
-    void resettingDeletesTheRecordsBelowTheOldBaseToo() throws IOException {
+    void resetAlsoDeletesCompactedRecords() throws IOException {
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             store.append(entries(1, 3000, 10));
             store.truncatePrefix(2900);
             store.reset(new LogPosition(7, 1));
         }
-        assertEquals(0, records());
+        assertEquals(0, countRecords());
     }
 
     @Test
-    void hundredsOfThousandsOfEntriesAreTruncatedAtOnce() throws IOException {
+    void hundredsOfThousandsOfEntriesAreTruncatedInOneCall() throws IOException {
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             store.append(entries(1, 300_000, 200));
             store.truncateSuffix(2);
             assertEquals(1, store.read(1, entry -> true));
         }
-        assertEquals(1, records());
+        assertEquals(1, countRecords());
     }
 
     @Test
-    void theFileDoesNotGrowWhileAsMuchIsDroppedAsIsAdded() throws IOException {
+    void dataFileDoesNotGrowWhileCompactionKeepsUpWithAppends() throws IOException {
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             long size = 0;
             for (int round = 0; round < 40; round++) {
@@ -325,15 +325,15 @@ class LmdbLogStoreTest {
     }
 
     @Test
-    void aFailedChangeIsFinalAndEveryLaterOneIsRefusedWithItsCause() throws IOException {
+    void afterAFailedChangeAllLaterChangesAreRefusedWithItsCause() throws IOException {
         LmdbEnvironment environment =
-                LmdbEnvironment.open(directory, Disk.REAL, Durability.HIGH, LmdbEnvironment.MAP_SIZE);
+                LmdbEnvironment.open(directory, LmdbDiskOperations.REAL, Durability.HIGH, LmdbEnvironment.MAP_SIZE);
         LogDirectory lock = LogDirectory.lock(directory.toRealPath());
         try (LogStore store = LmdbLogStore.open(lock, environment, Durability.HIGH)) {
             store.append(entries(1, 3, 10));
             environment.close();
             IOException first = assertThrows(IOException.class, () -> store.append(entries(4, 4, 10)));
-            for (Change change : List.<Change>of(
+            for (StoreChange change : List.<StoreChange>of(
                     () -> store.append(entries(4, 4, 10)),
                     () -> store.truncateSuffix(3),
                     () -> store.truncatePrefix(1),
@@ -348,10 +348,10 @@ class LmdbLogStoreTest {
     }
 
     @Test
-    void whatWasFoundIsSyncedByTheFirstSyncWhoseFailureIsFinal() throws IOException {
+    void firstSyncSyncsRecoveredDataAndItsFailureIsPermanent() throws IOException {
         for (Durability durability : Durability.values()) {
             LmdbEnvironment environment =
-                    LmdbEnvironment.open(directory, Disk.REAL, durability, LmdbEnvironment.MAP_SIZE);
+                    LmdbEnvironment.open(directory, LmdbDiskOperations.REAL, durability, LmdbEnvironment.MAP_SIZE);
             LogDirectory lock = LogDirectory.lock(directory.toRealPath());
             try (LogStore store = LmdbLogStore.open(lock, environment, durability)) {
                 environment.close(); // Makes any real sync fail.
@@ -363,7 +363,7 @@ class LmdbLogStoreTest {
     }
 
     @Test
-    void aRefusedArgumentIsNoFailure() throws IOException {
+    void invalidArgumentDoesNotFailTheStore() throws IOException {
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             assertThrows(IllegalArgumentException.class, () -> store.append(entries(2, 2, 10)));
             store.append(entries(1, 1, 10));
@@ -371,7 +371,7 @@ class LmdbLogStoreTest {
     }
 
     @Test
-    void theNativeLibraryIsUnpackedOnceIntoTheStore() throws IOException {
+    void nativeLibraryIsUnpackedIntoTheStoreOnlyOnce() throws IOException {
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             store.append(entries(1, 1, 10));
         }
@@ -383,17 +383,17 @@ class LmdbLogStoreTest {
     }
 
     @Test
-    void aNativeLibraryThatWasHalfWrittenIsReplaced() throws IOException {
-        String name = Natives.libraryName(System.getProperty("os.name"), System.getProperty("os.arch"));
+    void partiallyWrittenNativeLibraryIsReplaced() throws IOException {
+        String name = LmdbLibraryLoader.libraryName(System.getProperty("os.name"), System.getProperty("os.arch"));
         Path library = directory.resolve("liblmdb-" + name);
         Files.writeString(library, "half");
-        Natives.unpack(library, "whole".getBytes(java.nio.charset.StandardCharsets.US_ASCII));
+        LmdbLibraryLoader.unpack(library, "whole".getBytes(java.nio.charset.StandardCharsets.US_ASCII));
         assertEquals("whole", Files.readString(library));
         assertEquals(List.of(library.getFileName().toString()), files());
     }
 
     @Test
-    void noPackageOfTheJdkIsOpenedForIt() {
+    void storeWorksWithoutOpeningAnyJdkPackage() {
         assertTrue(LmdbLogStore.class.getModule().isNamed(), "this test runs on the module path");
         Module jdk = Object.class.getModule();
         for (Module module : List.of(LmdbLogStore.class.getModule(), Env.class.getModule())) {
@@ -403,18 +403,18 @@ class LmdbLogStoreTest {
         }
     }
 
-    private interface Change {
+    private interface StoreChange {
         void make() throws IOException;
     }
 
     private LogStore open(long mapSize) throws IOException {
-        return LmdbLogStore.open(directory, Disk.REAL, Durability.MEDIUM, mapSize);
+        return LmdbLogStore.open(directory, LmdbDiskOperations.REAL, Durability.MEDIUM, mapSize);
     }
 
     /** Counts the records on disk, including compacted records that are not deleted yet. */
-    private long records() throws IOException {
+    private long countRecords() throws IOException {
         try (LmdbEnvironment environment =
-                LmdbEnvironment.open(directory, Disk.REAL, Durability.MEDIUM, LmdbEnvironment.MAP_SIZE)) {
+                LmdbEnvironment.open(directory, LmdbDiskOperations.REAL, Durability.MEDIUM, LmdbEnvironment.MAP_SIZE)) {
             return environment.read(transaction -> environment.entries().stat(transaction).entries);
         }
     }
@@ -427,7 +427,7 @@ class LmdbLogStoreTest {
 
     /** A process that is killed while it creates a log must leave a directory that this store recognises as its own. */
     @Test
-    void aDirectoryHoldsALogFromItsFirstFileOn() throws IOException {
+    void partiallyCreatedLogIsRecognisedAsALog() throws IOException {
         Path made = directory.resolve("made");
         Files.createDirectories(made.resolve(LogDirectory.LOCK)); // Makes locking fail.
         LmdbLogStoreProvider provider = new LmdbLogStoreProvider();
@@ -439,10 +439,10 @@ class LmdbLogStoreTest {
 
     /** Simulates a crash or power failure while LMDB initialises a new data file. */
     @Test
-    void aFileThatWasHalfMadeIsInNobodysWay() throws IOException {
+    void partiallyCreatedDataFileIsDiscarded() throws IOException {
         Path half = Files.createDirectory(directory.resolve("new"));
         Files.write(half.resolve(LmdbEnvironment.DATA_FILE), new byte[8192]);
-        Files.write(half.resolve(LastCommit.FILE), new byte[0]);
+        Files.write(half.resolve(LastCommitFile.FILE), new byte[0]);
         try (LogStore store = open(LmdbEnvironment.MAP_SIZE)) {
             assertEquals(LogPosition.START, store.last());
         }

@@ -2,9 +2,9 @@ package dev.huck.coordination;
 
 import static dev.huck.raft.api.Arity.arity;
 
-import dev.huck.coordination.lock.LockPart;
-import dev.huck.coordination.part.Part;
-import dev.huck.coordination.tree.TreePart;
+import dev.huck.coordination.feature.CoordinatorFeature;
+import dev.huck.coordination.lock.LockFeature;
+import dev.huck.coordination.tree.TreeFeature;
 import dev.huck.raft.api.Applier;
 import dev.huck.raft.api.Caller;
 import dev.huck.raft.api.Command;
@@ -28,20 +28,20 @@ public final class Coordinator implements Machine {
 
     private static final String AFTER_BACKUP = "afterbackup";
 
-    private final LockPart locks = new LockPart();
-    private final List<Part> parts = List.of(new TreePart(locks::holds), locks);
+    private final LockFeature locks = new LockFeature();
+    private final List<CoordinatorFeature> features = List.of(new TreeFeature(locks::holds), locks);
     private final CommandTable commands;
 
     /** Creates a service with an empty tree and no locks. */
     public Coordinator() {
         CommandTable.Builder table = CommandTable.builder();
-        parts.forEach(part -> part.declare(table));
+        features.forEach(feature -> feature.declare(table));
         table.group("server")
                 .write(
                         AFTER_BACKUP,
                         arity(0),
                         (context, command, reply) -> {
-                            parts.forEach(part -> part.afterBackup(context));
+                            features.forEach(feature -> feature.afterBackup(context));
                             reply.ok();
                         },
                         spec -> spec.flags("admin")
@@ -66,8 +66,8 @@ public final class Coordinator implements Machine {
     public void command(Applier applier, Command command) {
         Command complete = command;
         if (applier.caller() != Caller.NONE) {
-            for (Part part : parts) {
-                complete = part.complete(applier.caller(), complete);
+            for (CoordinatorFeature feature : features) {
+                complete = feature.complete(applier.caller(), complete);
             }
         }
         if (complete == command) {
@@ -80,31 +80,31 @@ public final class Coordinator implements Machine {
     @Override
     public long nextTick() {
         long next = Long.MAX_VALUE;
-        for (Part part : parts) {
-            next = Math.min(next, part.nextTick());
+        for (CoordinatorFeature feature : features) {
+            next = Math.min(next, feature.nextTick());
         }
         return next;
     }
 
     @Override
     public void tick(WriteContext context) throws IOException {
-        for (Part part : parts) {
-            part.tick(context);
+        for (CoordinatorFeature feature : features) {
+            feature.tick(context);
         }
     }
 
     @Override
     public Snapshot snapshot() {
         Map<String, Snapshot> captured = new LinkedHashMap<>();
-        parts.forEach(part -> captured.put(part.name(), part.snapshot()));
+        features.forEach(feature -> captured.put(feature.name(), feature.snapshot()));
         return new Snapshot() {
             @Override
             public void writeTo(DataOutput out) throws IOException {
                 out.writeInt(FORMAT);
                 out.writeInt(captured.size());
-                for (Map.Entry<String, Snapshot> part : captured.entrySet()) {
-                    out.writeUTF(part.getKey());
-                    part.getValue().writeTo(out);
+                for (Map.Entry<String, Snapshot> feature : captured.entrySet()) {
+                    out.writeUTF(feature.getKey());
+                    feature.getValue().writeTo(out);
                 }
             }
 
@@ -124,7 +124,7 @@ public final class Coordinator implements Machine {
         }
         for (int left = in.readInt(); left > 0; left--) {
             String name = in.readUTF();
-            part(name).restore(in);
+            feature(name).restore(in);
         }
     }
 
@@ -133,10 +133,10 @@ public final class Coordinator implements Machine {
         return Optional.of(Command.of(AFTER_BACKUP));
     }
 
-    private Part part(String name) throws IOException {
-        for (Part part : parts) {
-            if (part.name().equals(name)) {
-                return part;
+    private CoordinatorFeature feature(String name) throws IOException {
+        for (CoordinatorFeature feature : features) {
+            if (feature.name().equals(name)) {
+                return feature;
             }
         }
         throw new IOException(
@@ -146,8 +146,8 @@ public final class Coordinator implements Machine {
 
     @Override
     public Map<String, Map<String, String>> info() {
-        Map<String, String> figures = new LinkedHashMap<>();
-        parts.forEach(part -> figures.putAll(part.info()));
-        return Map.of("Coordination", figures);
+        Map<String, String> fields = new LinkedHashMap<>();
+        features.forEach(feature -> fields.putAll(feature.info()));
+        return Map.of("Coordination", fields);
     }
 }

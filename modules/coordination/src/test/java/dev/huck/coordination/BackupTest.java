@@ -26,12 +26,13 @@ class BackupTest {
     Path folder;
 
     /** The last token and change number that a cluster issued. */
-    private record Given(long token, long change) {
-        static Given by(Client client) {
+    private record IssuedNumbers(long token, long change) {
+        static IssuedNumbers by(Client client) {
             long token = ask(client, "LOCK", "ACQUIRE", "/job", "TTL", 3600).asLong();
             ask(client, "BLOB", "PUT", "/state", "by " + token).orThrow();
-            String newest = Shell.text(ask(client, "CHANGES", 1L << 60)).replaceAll(".*newest (\\d+).*", "$1");
-            return new Given(token, Long.parseLong(newest));
+            String newest =
+                    CoordinatorShell.text(ask(client, "CHANGES", 1L << 60)).replaceAll(".*newest (\\d+).*", "$1");
+            return new IssuedNumbers(token, Long.parseLong(newest));
         }
     }
 
@@ -39,7 +40,7 @@ class BackupTest {
         return client.send(name, arguments).toCompletableFuture().join();
     }
 
-    private Given restored(Path backup, String directory, Given before) throws InterruptedException {
+    private IssuedNumbers restored(Path backup, String directory, IssuedNumbers before) throws InterruptedException {
         Options options = Options.builder()
                 .address("127.0.0.1:0")
                 .directory(folder.resolve(directory))
@@ -48,24 +49,28 @@ class BackupTest {
         try (Node node = Node.open(options, Coordinator::new);
                 Client client = node.client()) {
             assertTrue(node.awaitLeader(Duration.ofSeconds(30)).isPresent());
-            assertEquals("(nil)", Shell.text(ask(client, "LOCK", "GET", "/job")), "the lock is free in the restored cluster");
-            String changes = Shell.text(ask(client, "CHANGES", before.change));
+            assertEquals(
+                    "(nil)",
+                    CoordinatorShell.text(ask(client, "LOCK", "GET", "/job")),
+                    "the lock is free in the restored cluster");
+            String changes = CoordinatorShell.text(ask(client, "CHANGES", before.change));
             assertTrue(changes.startsWith("GONE "), changes);
-            Given after = Given.by(client);
+            IssuedNumbers after = IssuedNumbers.by(client);
             assertTrue(after.token > before.token && after.change > before.change, before + " and then " + after);
             return after;
         }
     }
 
     @Test
-    void neverGiveANumberAgain() throws Exception {
+    void restoredClusterNeverReusesTokenOrChangeNumber() throws Exception {
         try (Client client = OLD.node(0).client()) {
-            Given first = Given.by(client);
-            String id = Shell.text(ask(client, "RAFT", "SNAPSHOT", "NOW")).replaceAll(".*\\bid (\\S+).*", "$1");
+            IssuedNumbers first = IssuedNumbers.by(client);
+            String id = CoordinatorShell.text(ask(client, "RAFT", "SNAPSHOT", "NOW"))
+                    .replaceAll(".*\\bid (\\S+).*", "$1");
             Path backup = Path.of(
                     ask(client, "RAFT", "SNAPSHOT", "FILE", id.replace("]", "")).asString());
             ask(client, "LOCK", "RELEASE", "/job", first.token);
-            Given last = Given.by(client);
+            IssuedNumbers last = IssuedNumbers.by(client);
             restored(backup, "second", restored(backup, "first", last));
         }
     }

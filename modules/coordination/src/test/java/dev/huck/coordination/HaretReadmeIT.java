@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
-import dev.huck.harness.Wire;
+import dev.huck.harness.RespTestClient;
 import dev.huck.raft.api.Result;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,14 +24,14 @@ class HaretReadmeIT {
     Path folder;
 
     @Test
-    void everyLineDoesWhatTheReadmeSays() throws Exception {
+    void everyCommandInHaretReadmeGetsTheDocumentedReply() throws Exception {
         // Long timeouts prevent unplanned elections, in which a write at a follower might end in UNKNOWN.
         String[] steady = {"--election-timeout-min", "2s", "--election-timeout-max", "4s"};
         try (ClusterProcesses cluster =
                 new ClusterProcesses(folder, steady).launcher("coordinator").grow(3)) {
             NodeProcess leader = cluster.awaitLeader();
             NodeProcess follower = cluster.others(leader).get(0);
-            converse(
+            assertReplies(
                     follower,
                     List.of(
                             "list-namespaces", "[default]",
@@ -45,21 +45,22 @@ class HaretReadmeIT {
                             "set intersection /some/set /some/other/node", "[]",
                             "set union /some/set /some/other/node", "[blah hi]"));
             // redis-cli builds its argument hints from COMMAND DOCS.
-            String docs = Shell.text(follower.result("COMMAND", "DOCS", "set"));
+            String docs = CoordinatorShell.text(follower.result("COMMAND", "DOCS", "set"));
             assertTrue(docs.matches(".*set\\|insert .*arguments .*name path .*name value .*"), docs);
             leader.kill();
             cluster.awaitLeader();
-            converse(follower, List.of("enter default", "OK", "set union /some/set /some/other/node", "[blah hi]"));
-            String other = Shell.text(follower.result("enter", "test-ns"));
+            assertReplies(
+                    follower, List.of("enter default", "OK", "set union /some/set /some/other/node", "[blah hi]"));
+            String other = CoordinatorShell.text(follower.result("enter", "test-ns"));
             assertTrue(other.startsWith("NOTFOUND a cluster has one namespace, named default"), other);
         }
     }
 
-    private static void converse(NodeProcess node, List<String> lines) throws Exception {
-        try (Wire wire = new Wire(node.port())) {
+    private static void assertReplies(NodeProcess node, List<String> lines) throws Exception {
+        try (RespTestClient wire = new RespTestClient(node.port())) {
             for (int i = 0; i < lines.size(); i += 2) {
                 Result reply = wire.result((Object[]) lines.get(i).split(" "));
-                assertEquals(lines.get(i + 1), Shell.text(reply), lines.get(i));
+                assertEquals(lines.get(i + 1), CoordinatorShell.text(reply), lines.get(i));
             }
         }
     }

@@ -21,52 +21,52 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>While the connected node answers, the queue is a plain pipeline. When the node refuses a command because it is not
  * the leader, when it transfers leadership, or when the connection ends, sending stops. Once every sent command has an
- * answer, {@link Repeats} selects the commands to resend to the next node. All state belongs to one thread,
+ * answer, {@link RetryPolicy} selects the commands to resend to the next node. All state belongs to one thread,
  * {@code loop}.
  */
 final class CommandQueue {
-    private static final Answer CLOSED = Replies.notDone("the client is closed");
-    private static final int MOST = 100_000;
+    private static final Answer CLOSED = ReplyClassifier.notExecuted("the client is closed");
+    private static final int MAX_PENDING_COMMANDS = 100_000;
     private static final long TICK_MILLIS = 20;
-    private static final long FIRST_PAUSE_MILLIS = 5;
-    private static final long LONGEST_PAUSE_MILLIS = 200;
+    private static final long MIN_BACKOFF_MILLIS = 5;
+    private static final long MAX_BACKOFF_MILLIS = 200;
     /** How often the client asks the connected node who the leader is, while that node is answering commands. */
-    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long LEADER_CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final EventExecutor loop;
-    private final Connector nodes;
-    private final Deque<Request> waiting = new ArrayDeque<>();
+    private final LeaderConnector connector;
+    private final Deque<PendingRequest> unsent = new ArrayDeque<>();
     /** The requests that were sent on the current connection and are not yet completed, in order. */
-    private final Deque<Request> sent = new ArrayDeque<>();
+    private final Deque<PendingRequest> sent = new ArrayDeque<>();
     /** The number of sent requests that have no answer yet. */
-    private int open;
+    private int unansweredCount;
 
     private @Nullable NodeConnection connection;
     private final AtomicInteger connections = new AtomicInteger();
     private boolean isConnecting;
     /** If true, no more requests are sent until every sent request has an answer. */
-    private boolean isHolding;
+    private boolean isDraining;
 
     /** If true, the connection is closed once every sent request has an answer. */
-    private boolean isLeaving;
+    private boolean shouldDisconnect;
 
     private boolean isProbing;
     private boolean isClosed;
     /** The leader's address, as last reported by a node. */
     private Optional<String> leader = Optional.empty();
     /** The delay before the next attempt to send or connect; 0 after a success. */
-    private long pauseMillis;
+    private long backoffMillis;
 
     private long resumeAt = System.nanoTime();
 
     private String problem = "no node could be reached";
-    private long heard;
-    private long looked = System.nanoTime();
+    private long lastReplyNanos;
+    private long lastLeaderCheckNanos = System.nanoTime();
     private @Nullable ScheduledFuture<?> tick;
 
-    CommandQueue(EventExecutor loop, Connector nodes) {
+    CommandQueue(EventExecutor loop, LeaderConnector connector) {
         this.loop = loop;
-        this.nodes = nodes;
+        this.connector = connector;
     }
 
     /** Returns the number of connections that this queue has opened so far. */
@@ -74,7 +74,7 @@ final class CommandQueue {
         return connections.get();
     }
 
-    void add(Request request) {
+    void add(PendingRequest request) {
         try {
             loop.execute(() -> accept(request));
         } catch (RejectedExecutionException e) {
@@ -82,34 +82,35 @@ final class CommandQueue {
         }
     }
 
-    private void accept(Request request) {
+    private void accept(PendingRequest request) {
         if (isClosed) {
             request.complete(CLOSED);
-        } else if (waiting.size() + sent.size() >= MOST) {
-            request.complete(Replies.refused(new Result.Error(
-                    "BUSY " + MOST + " commands of this client are in progress; nothing was done, try again")));
+        } else if (unsent.size() + sent.size() >= MAX_PENDING_COMMANDS) {
+            request.complete(ReplyClassifier.refused(new Result.Error("BUSY " + MAX_PENDING_COMMANDS
+                    + " commands of this client are in progress; nothing was done, try again")));
         } else {
-            waiting.add(request);
+            unsent.add(request);
             if (tick == null) {
                 tick = loop.scheduleAtFixedRate(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
             }
-            pump();
+            sendQueued();
         }
     }
 
     /** Completes all requests without retrying any, and disconnects. */
     void close() {
         isClosed = true;
-        sent.forEach(request -> request.end(Replies.unknown("the client was closed before the reply"), nodes::isRead));
+        sent.forEach(request ->
+                request.finish(ReplyClassifier.unknown("the client was closed before the reply"), connector::isRead));
         sent.clear();
-        waiting.forEach(request -> request.complete(CLOSED));
-        waiting.clear();
+        unsent.forEach(request -> request.complete(CLOSED));
+        unsent.clear();
         disconnect();
         stopTicking();
     }
 
-    private void pump() {
-        if (isClosed || isConnecting || isHolding || waiting.isEmpty() || System.nanoTime() - resumeAt < 0) {
+    private void sendQueued() {
+        if (isClosed || isConnecting || isDraining || unsent.isEmpty() || System.nanoTime() - resumeAt < 0) {
             return;
         }
         NodeConnection node = connection;
@@ -120,15 +121,15 @@ final class CommandQueue {
             }
             return;
         }
-        while (!waiting.isEmpty()) {
-            Request request = waiting.remove();
+        while (!unsent.isEmpty()) {
+            PendingRequest request = unsent.remove();
             if (sent.isEmpty()) {
-                heard = System.nanoTime();
+                lastReplyNanos = System.nanoTime();
             }
             request.answer = null;
             sent.add(request);
-            open++;
-            request.sendTo(node).thenAccept(answer -> loop.execute(() -> answered(node, request, answer)));
+            unansweredCount++;
+            request.sendTo(node).thenAccept(answer -> loop.execute(() -> onAnswer(node, request, answer)));
         }
     }
 
@@ -137,26 +138,27 @@ final class CommandQueue {
         isConnecting = true;
         Optional<String> named = leader;
         leader = Optional.empty();
-        nodes.connect(named, (node, to) -> loop.execute(() -> handsOver(node, to)))
-                .whenComplete((node, failure) -> loop.execute(() -> connected(node, failure)));
+        connector
+                .connect(named, (node, to) -> loop.execute(() -> onLeaderChange(node, to)))
+                .whenComplete((node, failure) -> loop.execute(() -> onConnected(node, failure)));
     }
 
-    private void connected(@Nullable NodeConnection node, @Nullable Throwable failure) {
+    private void onConnected(@Nullable NodeConnection node, @Nullable Throwable failure) {
         isConnecting = false;
         if (node == null) {
-            problem = Failures.text(failure);
-            Failures.refusal(failure).ifPresent(refusal -> {
+            problem = ConnectFailures.message(failure);
+            ConnectFailures.authenticationError(failure).ifPresent(refusal -> {
                 // Do not try another node: all nodes have the same users, so the login would fail there too.
-                waiting.forEach(request -> request.complete(refusal));
-                waiting.clear();
+                unsent.forEach(request -> request.complete(refusal));
+                unsent.clear();
             });
-            pause();
+            backOff();
         } else if (isClosed) {
             node.close();
         } else {
             connection = node;
             connections.incrementAndGet();
-            pump();
+            sendQueued();
         }
     }
 
@@ -168,97 +170,102 @@ final class CommandQueue {
     }
 
     /** Doubles the backoff, up to its maximum. The first {@link #tick} after the backoff resumes sending. */
-    private void pause() {
-        pauseMillis = Math.min(Math.max(2 * pauseMillis, FIRST_PAUSE_MILLIS), LONGEST_PAUSE_MILLIS);
-        resumeAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(pauseMillis);
+    private void backOff() {
+        backoffMillis = Math.min(Math.max(2 * backoffMillis, MIN_BACKOFF_MILLIS), MAX_BACKOFF_MILLIS);
+        resumeAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(backoffMillis);
     }
 
     /** Handles the news that another node leads. The connected node still answers the commands already sent to it. */
-    private void handsOver(NodeConnection node, String to) {
+    private void onLeaderChange(NodeConnection node, String to) {
         if (node == connection) {
             leader = Optional.of(to);
-            isHolding = true;
-            isLeaving = true;
-            settle();
+            isDraining = true;
+            shouldDisconnect = true;
+            completeAnswered();
         }
     }
 
-    private void answered(NodeConnection node, Request request, Answer answer) {
+    private void onAnswer(NodeConnection node, PendingRequest request, Answer answer) {
         if (node != connection || request.answer != null) {
             return; // The client has already abandoned this connection and this attempt.
         }
-        heard = System.nanoTime();
+        lastReplyNanos = System.nanoTime();
         request.answer = answer;
-        open--;
-        if (Replies.isPassing(answer)) {
-            isHolding = true;
-            isLeaving |= Replies.isOfWrongNode(answer);
-            leader = Replies.leader(answer).or(() -> leader);
-            problem = Replies.message(answer);
+        unansweredCount--;
+        if (ReplyClassifier.isRetryable(answer)) {
+            isDraining = true;
+            shouldDisconnect |= ReplyClassifier.isFromWrongNode(answer);
+            leader = ReplyClassifier.leader(answer).or(() -> leader);
+            problem = ReplyClassifier.message(answer);
         } else if (answer.outcome() == Outcome.UNKNOWN) {
-            isHolding = true; // The client's connection, or the node's connection to the leader, has ended.
-        } else if (pauseMillis > 0 || heard - looked > LOOK_NANOS) {
-            pauseMillis = 0;
-            looked = heard;
+            isDraining = true; // The client's connection, or the node's connection to the leader, has ended.
+        } else if (backoffMillis > 0 || lastReplyNanos - lastLeaderCheckNanos > LEADER_CHECK_INTERVAL_NANOS) {
+            backoffMillis = 0;
+            lastLeaderCheckNanos = lastReplyNanos;
             // The node may have forwarded the command to a new leader.
-            nodes.otherLeader(node).thenAccept(named -> named.ifPresent(to -> loop.execute(() -> handsOver(node, to))));
+            connector
+                    .findOtherLeader(node)
+                    .thenAccept(named -> named.ifPresent(to -> loop.execute(() -> onLeaderChange(node, to))));
         }
-        settle();
+        completeAnswered();
     }
 
     /**
      * Completes the requests that have an answer. After a refusal or a lost reply, waits until all sent requests have
      * an answer, and then queues the retryable ones again.
      */
-    private void settle() {
-        if (!isHolding) {
+    private void completeAnswered() {
+        if (!isDraining) {
             while (!sent.isEmpty() && sent.element().answer != null) {
-                sent.remove().end(nodes::isRead);
+                sent.remove().finish(connector::isRead);
             }
-        } else if (open == 0) {
-            List<Request> all = new ArrayList<>(sent);
+        } else if (unansweredCount == 0) {
+            List<PendingRequest> all = new ArrayList<>(sent);
             sent.clear();
-            List<Request> again = Repeats.of(all, request -> request.isRead(nodes::isRead));
+            List<PendingRequest> again = RetryPolicy.selectRetries(all, request -> request.isRead(connector::isRead));
             for (int i = again.size() - 1; i >= 0; i--) {
-                waiting.addFirst(again.get(i));
+                unsent.addFirst(again.get(i));
             }
-            isHolding = false;
+            isDraining = false;
             // Otherwise stay connected: a node without a leader usually learns of the next leader soon.
-            if (isLeaving || pauseMillis == LONGEST_PAUSE_MILLIS) {
-                isLeaving = false;
+            if (shouldDisconnect || backoffMillis == MAX_BACKOFF_MILLIS) {
+                shouldDisconnect = false;
                 disconnect();
             }
-            if (pauseMillis == 0) {
-                pauseMillis = 1; // Only the first retry is immediate, because two nodes may redirect to each other.
-                pump();
+            if (backoffMillis == 0) {
+                backoffMillis = 1; // Only the first retry is immediate, because two nodes may redirect to each other.
+                sendQueued();
             } else {
-                pause();
+                backOff();
             }
             all.removeAll(new HashSet<>(again));
-            all.forEach(request -> request.end(nodes::isRead));
+            all.forEach(request -> request.finish(connector::isRead));
         }
     }
 
     private void tick() {
         long now = System.nanoTime();
-        waiting.removeIf(request -> {
-            if (request.isLate(now)) {
-                request.complete(Replies.notDone("no node accepted the command in time (" + problem + ")"));
+        unsent.removeIf(request -> {
+            if (request.isPastDeadline(now)) {
+                request.complete(ReplyClassifier.notExecuted("no node accepted the command in time (" + problem + ")"));
             }
             return request.isDone();
         });
-        for (Request request : sent) {
-            if (request.isLate(now)) {
-                request.end(Replies.unknown("no reply in time"), nodes::isRead);
+        for (PendingRequest request : sent) {
+            if (request.isPastDeadline(now)) {
+                request.finish(ReplyClassifier.unknown("no reply in time"), connector::isRead);
             }
         }
         NodeConnection node = connection;
-        if (node != null && !sent.isEmpty() && now - heard > nodes.patience().toNanos() && !isProbing) {
+        if (node != null
+                && !sent.isEmpty()
+                && now - lastReplyNanos > connector.connectTimeout().toNanos()
+                && !isProbing) {
             isProbing = true;
-            nodes.isAlive(node.address()).thenAccept(alive -> loop.execute(() -> probed(node, alive)));
+            connector.isAlive(node.address()).thenAccept(alive -> loop.execute(() -> onProbeResult(node, alive)));
         }
-        pump();
-        if (waiting.isEmpty() && sent.isEmpty()) {
+        sendQueued();
+        if (unsent.isEmpty() && sent.isEmpty()) {
             stopTicking();
         }
     }
@@ -266,18 +273,18 @@ final class CommandQueue {
     /**
      * Abandons the connection if the node failed the liveness probe. A slow command alone is no reason to disconnect.
      */
-    private void probed(NodeConnection node, boolean isAlive) {
+    private void onProbeResult(NodeConnection node, boolean isAlive) {
         isProbing = false;
         if (node == connection && !(isAlive && node.isOpen())) {
-            for (Request request : sent) {
+            for (PendingRequest request : sent) {
                 if (request.answer == null) {
-                    request.answer = Replies.unknown(node.address() + " does not answer");
+                    request.answer = ReplyClassifier.unknown(node.address() + " does not answer");
                 }
             }
-            open = 0;
-            isHolding = true;
-            isLeaving = true;
-            settle();
+            unansweredCount = 0;
+            isDraining = true;
+            shouldDisconnect = true;
+            completeAnswered();
         }
     }
 

@@ -55,17 +55,17 @@ import java.util.concurrent.CompletionStage;
  * thread, so dependent actions must not block.
  */
 public final class HuckClient implements Client {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration DEFAULT_CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     private final RedisClient lettuce;
-    private final Connector nodes;
+    private final LeaderConnector nodes;
     private final EventExecutor loop;
     private final CommandQueue queue;
     private final Duration timeout;
     /**
      * The number of the connection whose {@code RAFT INDEX} is known to cover the commands of earlier connections too.
      */
-    private volatile int counted;
+    private volatile int syncedConnection;
 
     private HuckClient(Builder builder) {
         timeout = builder.timeout;
@@ -85,7 +85,7 @@ public final class HuckClient implements Client {
                 .build());
         ClientResources resources = lettuce.getResources();
         loop = resources.eventExecutorGroup().next();
-        nodes = new Connector(lettuce, builder.seeds);
+        nodes = new LeaderConnector(lettuce, builder.seeds);
         queue = new CommandQueue(loop, nodes);
     }
 
@@ -128,7 +128,7 @@ public final class HuckClient implements Client {
     }
 
     /**
-     * Like {@link #call(String, Object...)}, with a timeout for this command alone.
+     * Like {@link #call(String, Object)}, with a timeout for this command alone.
      *
      * @param limit how long the command may take, including retries
      * @param command the command
@@ -138,7 +138,7 @@ public final class HuckClient implements Client {
         if (loop.inEventLoop()) {
             throw new IllegalStateException("call() would wait for the thread that it is called on: use ask() here");
         }
-        Answer answer = submit(Request.of(command, ReadOptions.DEFAULT, deadline(limit), true))
+        Answer answer = submit(PendingRequest.of(command, ReadOptions.DEFAULT, deadline(limit), true))
                 .toCompletableFuture()
                 .join();
         if (answer.result() instanceof Result.Error error) {
@@ -159,7 +159,8 @@ public final class HuckClient implements Client {
 
     @Override
     public CompletionStage<Result> send(ReadOptions options, Command command) {
-        return submit(Request.of(command, options, deadline(timeout), false)).thenApply(Answer::result);
+        return submit(PendingRequest.of(command, options, deadline(timeout), false))
+                .thenApply(Answer::result);
     }
 
     @Override
@@ -175,7 +176,7 @@ public final class HuckClient implements Client {
      * @return a stage that is completed with the answer, and never exceptionally
      */
     public CompletionStage<Answer> ask(Duration limit, Command command) {
-        return submit(Request.of(command, ReadOptions.DEFAULT, deadline(limit), false));
+        return submit(PendingRequest.of(command, ReadOptions.DEFAULT, deadline(limit), false));
     }
 
     /**
@@ -186,7 +187,7 @@ public final class HuckClient implements Client {
      * @return a stage that is completed with an array of the commands' replies, or with an error
      */
     public CompletionStage<Answer> transaction(List<Command> commands) {
-        return submit(Request.transaction(commands, deadline(timeout)));
+        return submit(PendingRequest.transaction(commands, deadline(timeout)));
     }
 
     /**
@@ -204,12 +205,12 @@ public final class HuckClient implements Client {
         try {
             return nodes.connect(leader, (node, to) -> {}).toCompletableFuture().join();
         } catch (CompletionException e) {
-            throw new IOException(Failures.text(e), e);
+            throw new IOException(ConnectFailures.message(e), e);
         }
     }
 
-    private CompletionStage<Answer> submit(Request request) {
-        Optional<Answer> refusal = request.refusal();
+    private CompletionStage<Answer> submit(PendingRequest request) {
+        Optional<Answer> refusal = request.checkSupported();
         if (refusal.isPresent()) {
             request.complete(refusal.get());
         } else {
@@ -230,14 +231,14 @@ public final class HuckClient implements Client {
     public long lastIndex() {
         while (true) {
             int number = queue.connections();
-            if (number > 1 && number != counted) {
+            if (number > 1 && number != syncedConnection) {
                 // A node tracks the index per connection. A new write raises it above every command answered on earlier
                 // connections.
                 call("RAFT", "SESSION", "CLOSE", call("RAFT", "SESSION", "OPEN").asLong());
             }
             long index = number == 0 ? 0 : call("RAFT", "INDEX").asLong();
             if (number == queue.connections()) {
-                counted = number;
+                syncedConnection = number;
                 return index;
             }
         }
@@ -286,7 +287,7 @@ public final class HuckClient implements Client {
             }
             boolean isUnlimited = uri.getTimeout().equals(RedisURI.DEFAULT_TIMEOUT_DURATION);
             seeds.add(RedisURI.builder(uri)
-                    .withTimeout(isUnlimited ? PATIENCE : uri.getTimeout())
+                    .withTimeout(isUnlimited ? DEFAULT_CONNECT_TIMEOUT : uri.getTimeout())
                     .build());
             return this;
         }

@@ -22,9 +22,9 @@ final class NodeConnection implements Client {
     private final StatefulRedisConnection<byte[], byte[]> wire;
     private final String address;
     /** The read options last set on this connection. Guarded by this object's lock, as is all sending. */
-    private ReadOptions reading = ReadOptions.DEFAULT;
+    private ReadOptions readOptions = ReadOptions.DEFAULT;
 
-    private record Word(byte[] getBytes) implements ProtocolKeyword {}
+    private record CommandKeyword(byte[] getBytes) implements ProtocolKeyword {}
 
     NodeConnection(StatefulRedisConnection<byte[], byte[]> wire, String address) {
         this.wire = wire;
@@ -60,11 +60,11 @@ final class NodeConnection implements Client {
     }
 
     synchronized CompletionStage<Answer> ask(ReadOptions options, Command command) {
-        if (options.equals(reading)) {
+        if (options.equals(readOptions)) {
             return dispatch(command);
         }
-        reading = options;
-        CompletionStage<Answer> set = dispatch(read(options));
+        readOptions = options;
+        CompletionStage<Answer> set = dispatch(readOptionsCommand(options));
         // If setting the read options failed, return that error rather than a read at a weaker consistency level.
         return set.thenCombine(
                 dispatch(command), (first, second) -> first.result().isError() ? first : second);
@@ -80,18 +80,18 @@ final class NodeConnection implements Client {
             // If the transaction was not executed, report the first error, which gives the reason.
             done = done.thenCombine(
                     queued.get(i),
-                    (end, each) -> isNothingDone(end) && each.result().isError() && each.outcome() != Outcome.UNKNOWN
+                    (end, each) -> isAborted(end) && each.result().isError() && each.outcome() != Outcome.UNKNOWN
                             ? each
                             : end);
         }
         return done;
     }
 
-    private static boolean isNothingDone(Answer exec) {
+    private static boolean isAborted(Answer exec) {
         return exec.result().isError() && exec.outcome() != Outcome.UNKNOWN;
     }
 
-    private static Command read(ReadOptions options) {
+    private static Command readOptionsCommand(ReadOptions options) {
         Consistency level = options.consistency();
         if (options.equals(ReadOptions.DEFAULT)) {
             return Command.of("RAFT", "READ", "DEFAULT");
@@ -113,13 +113,13 @@ final class NodeConnection implements Client {
         for (int i = 0; i < command.count(); i++) {
             words.add(command.bytes(i));
         }
-        Word name = new Word(command.typedName().getBytes(StandardCharsets.UTF_8));
+        CommandKeyword name = new CommandKeyword(command.typedName().getBytes(StandardCharsets.UTF_8));
         return wire.async().dispatch(name, new ResultOutput(), words).handle((result, problem) -> {
             if (problem == null) {
-                return Replies.answer(result);
+                return ReplyClassifier.answer(result);
             }
             close(); // Makes isOpen() return false at once.
-            return Replies.unknown("the connection to " + address + " ended before the reply");
+            return ReplyClassifier.unknown("the connection to " + address + " ended before the reply");
         });
     }
 

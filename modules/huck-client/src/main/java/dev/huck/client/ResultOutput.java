@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ResultOutput extends CommandOutput<byte[], byte[], Result> {
     /** The arrays whose elements are still being read, the innermost first. */
-    private final Deque<Elements> open = new ArrayDeque<>();
+    private final Deque<PartialArray> open = new ArrayDeque<>();
 
-    private record Elements(int size, List<Result> list) {}
+    private record PartialArray(int size, List<Result> list) {}
 
     ResultOutput() {
         super(ByteArrayCodec.INSTANCE, new Result.Nil());
@@ -27,7 +27,7 @@ final class ResultOutput extends CommandOutput<byte[], byte[], Result> {
 
     private void add(Result result) {
         Result ended = result;
-        for (Elements outer = open.peek(); outer != null; outer = open.peek()) {
+        for (PartialArray outer = open.peek(); outer != null; outer = open.peek()) {
             outer.list.add(ended);
             if (outer.list.size() < outer.size) {
                 return;
@@ -41,7 +41,7 @@ final class ResultOutput extends CommandOutput<byte[], byte[], Result> {
     @Override
     public void multi(int count) {
         if (count > 0) {
-            open.push(new Elements(count, new ArrayList<>()));
+            open.push(new PartialArray(count, new ArrayList<>()));
         } else {
             add(count == 0 ? new Result.Array(List.of()) : new Result.Nil());
         }

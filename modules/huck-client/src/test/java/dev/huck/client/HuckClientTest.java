@@ -30,7 +30,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 class HuckClientTest {
     @RegisterExtension
-    static final TestCluster CLUSTER = TestCluster.of(3, Sums::machine)
+    static final TestCluster CLUSTER = TestCluster.of(3, NumberListMachine::machine)
             .options(options -> options.redirect(Redirect.FORWARD)
                     // Prevent elections: the client would connect to a new leader directly, bypassing the proxy.
                     .electionTimeoutMin(Duration.ofSeconds(10))
@@ -51,7 +51,7 @@ class HuckClientTest {
     }
 
     @Test
-    void repliesAreThoseOfTheClientInTheProcess() {
+    void remoteClientGetsTheSameRepliesAsAnInProcessClient() {
         try (HuckClient remote = HuckClient.connect(leader());
                 Client local = CLUSTER.node(CLUSTER.leader()).client()) {
             join(remote, "add", 7);
@@ -87,8 +87,8 @@ class HuckClientTest {
     }
 
     @Test
-    void aReadWhoseReplyIsLostIsRepeatedAndAWriteIsNot() throws Exception {
-        try (Relay relay = new Relay(leader());
+    void lostReplyCausesARetryOfAReadButNotOfAWrite() throws Exception {
+        try (FaultInjectingProxy relay = new FaultInjectingProxy(leader());
                 HuckClient client = HuckClient.connect(relay.address())) {
             long before = client.call("count").asLong();
             relay.loseReplyTo("add");
@@ -97,7 +97,7 @@ class HuckClientTest {
             assertTrue(unknown.getMessage().startsWith("UNKNOWN "), unknown.getMessage());
             assertEquals(before + 1, client.call("count").asLong());
         }
-        try (Relay relay = new Relay(leader());
+        try (FaultInjectingProxy relay = new FaultInjectingProxy(leader());
                 HuckClient client = HuckClient.connect(relay.address())) {
             long before = client.call("count").asLong();
             relay.loseReplyTo("count");
@@ -107,8 +107,8 @@ class HuckClientTest {
     }
 
     @Test
-    void aSessionRepeatsAWriteWhoseReplyIsLostAndItIsDoneOnce() throws Exception {
-        try (Relay relay = new Relay(leader());
+    void sessionRetriesAWriteWhoseReplyIsLostAndExecutesItOnce() throws Exception {
+        try (FaultInjectingProxy relay = new FaultInjectingProxy(leader());
                 HuckClient client = HuckClient.connect(relay.address());
                 ExactlyOnceClient session = client.exactlyOnce()) {
             long before = session.send("add", 1).asLong();
@@ -120,30 +120,30 @@ class HuckClientTest {
     }
 
     @Test
-    void aNodeThatFallsSilentIsLeft() throws Exception {
-        try (Relay relay = new Relay(leader());
+    void clientAbandonsANodeThatStopsResponding() throws Exception {
+        try (FaultInjectingProxy relay = new FaultInjectingProxy(leader());
                 HuckClient client = HuckClient.connect("redis://" + relay.address() + "?timeout=300ms")) {
             long before = client.call("count").asLong();
-            relay.fallSilent();
+            relay.dropAllTraffic();
             assertEquals(before, client.call("count").asLong());
         }
     }
 
     @Test
-    void aNodeThatHandsOverIsLeftBeforeItRefusesAnything() throws Exception {
+    void clientLeavesANodeAfterAMovingNotification() throws Exception {
         int leads = CLUSTER.leader();
-        try (Relay relay = new Relay(leader());
+        try (FaultInjectingProxy relay = new FaultInjectingProxy(leader());
                 HuckClient client = HuckClient.connect(relay.address())) {
             client.call("count");
             String next = CLUSTER.node((leads + 1) % 3).address();
             relay.push(">4\r\n$6\r\nMOVING\r\n:1\r\n:10\r\n$" + next.length() + "\r\n" + next + "\r\n");
-            relay.awaitLeft();
+            relay.awaitDisconnect();
             client.call("count");
         }
     }
 
     @Test
-    void anErrorSaysWhetherTheCommandMayHaveBeenDone() throws Exception {
+    void exceptionTypeTellsWhetherTheCommandMayHaveBeenExecuted() throws Exception {
         try (HuckClient client = HuckClient.connect(leader())) {
             assertThrows(CommandException.class, () -> client.call("add", "x"));
         }
@@ -164,10 +164,10 @@ class HuckClientTest {
                     nobody.ask(Command.of("add", 1)).toCompletableFuture().join();
             assertEquals(Outcome.REFUSED, answer.outcome());
         }
-        try (Relay relay = new Relay(leader());
+        try (FaultInjectingProxy relay = new FaultInjectingProxy(leader());
                 HuckClient client = HuckClient.connect(relay.address())) {
             client.call("count");
-            relay.fallSilent();
+            relay.dropAllTraffic();
             Duration limit = Duration.ofMillis(100);
             assertThrows(HuckException.OutcomeUnknown.class, () -> client.call(limit, Command.of("add", 1)));
             assertThrows(HuckException.Busy.class, () -> client.call(limit, Command.of("count")));
@@ -181,7 +181,7 @@ class HuckClientTest {
     }
 
     @Test
-    void aClosedClientRefuses() {
+    void closedClientRefusesCommands() {
         HuckClient client = HuckClient.connect(leader());
         client.call("count");
         client.close();
@@ -191,7 +191,7 @@ class HuckClientTest {
     }
 
     @Test
-    void readsMayHaveALevelOfTheirOwn() {
+    void eachReadCanHaveItsOwnReadOptions() {
         try (HuckClient client = HuckClient.connect(leader())) {
             long count = client.call("add", 1).asLong();
             for (ReadOptions options : List.of(
@@ -208,8 +208,8 @@ class HuckClientTest {
     }
 
     @Test
-    void theLastIndexCountsWhatWasAnsweredOnAnEarlierConnection() throws Exception {
-        try (Relay relay = new Relay(leader());
+    void lastIndexCoversCommandsAnsweredOnAnEarlierConnection() throws Exception {
+        try (FaultInjectingProxy relay = new FaultInjectingProxy(leader());
                 HuckClient client = HuckClient.connect(relay.address())) {
             assertEquals(0, client.lastIndex());
             client.call("add", 1);
@@ -222,7 +222,7 @@ class HuckClientTest {
     }
 
     @Test
-    void commandsThatCountForOneConnectionAreRefused() {
+    void commandsThatChangeConnectionStateAreRefused() {
         try (HuckClient client = HuckClient.connect(leader())) {
             for (String name : List.of("MULTI", "subscribe", "WATCH")) {
                 Result.Error error = assertInstanceOf(Result.Error.class, join(client, name, "x"));

@@ -31,15 +31,15 @@ import java.util.concurrent.TimeUnit;
  */
 public final class HuckMetrics implements MeterBinder, AutoCloseable {
     /** How long a reading of the node's metrics is cached, so that one reading serves all meters of one scrape. */
-    private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long CACHE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final Node node;
-    private final Map<MeterRegistry, Map<Series, Meter>> bound = new HashMap<>();
-    private Map<Series, Sample> latest = Map.of();
+    private final Map<MeterRegistry, Map<TimeSeriesKey, Meter>> bound = new HashMap<>();
+    private Map<TimeSeriesKey, Sample> latest = Map.of();
     private long readAt;
 
     /** A time series: a metric with one set of label values. */
-    private record Series(String name, Metric.Type type, String help, Map<String, String> labels) {}
+    private record TimeSeriesKey(String name, Metric.Type type, String help, Map<String, String> labels) {}
 
     /**
      * Creates a binder for one node's metrics; call {@link #bindTo} to publish them.
@@ -53,7 +53,7 @@ public final class HuckMetrics implements MeterBinder, AutoCloseable {
     @Override
     public synchronized void bindTo(MeterRegistry registry) {
         bound.putIfAbsent(registry, new HashMap<>());
-        read();
+        refresh();
     }
 
     /** Removes all meters from their registries. */
@@ -63,19 +63,19 @@ public final class HuckMetrics implements MeterBinder, AutoCloseable {
         bound.clear();
     }
 
-    private synchronized Sample sample(Series series) {
-        if (System.nanoTime() - readAt > FRESH_NANOS) {
-            read();
+    private synchronized Sample sample(TimeSeriesKey series) {
+        if (System.nanoTime() - readAt > CACHE_NANOS) {
+            refresh();
         }
         return latest.getOrDefault(series, new Sample(Map.of(), Double.NaN, List.of()));
     }
 
     /** Reads the node's metrics, and adds and removes meters as cluster members and commands appear and disappear. */
-    private void read() {
-        Map<Series, Sample> now = new HashMap<>();
+    private void refresh() {
+        Map<TimeSeriesKey, Sample> now = new HashMap<>();
         for (Metric metric : node.measurements()) {
             for (Sample sample : metric.samples()) {
-                now.put(new Series(metric.name(), metric.type(), metric.help(), sample.labels()), sample);
+                now.put(new TimeSeriesKey(metric.name(), metric.type(), metric.help(), sample.labels()), sample);
             }
         }
         latest = now;
@@ -95,7 +95,7 @@ public final class HuckMetrics implements MeterBinder, AutoCloseable {
      * Registers a meter without a suffix such as {@code _total}, because the registry appends the suffix that its
      * monitoring system expects.
      */
-    private Meter register(MeterRegistry registry, Series series) {
+    private Meter register(MeterRegistry registry, TimeSeriesKey series) {
         List<Tag> tags = series.labels.entrySet().stream()
                 .map(label -> Tag.of(label.getKey(), label.getValue()))
                 .toList();
@@ -125,7 +125,7 @@ public final class HuckMetrics implements MeterBinder, AutoCloseable {
         };
     }
 
-    private static String name(Series series, String ending) {
+    private static String name(TimeSeriesKey series, String ending) {
         String name = series.name;
         String bare = name.endsWith(ending) ? name.substring(0, name.length() - ending.length()) : name;
         return bare.replace('_', '.');

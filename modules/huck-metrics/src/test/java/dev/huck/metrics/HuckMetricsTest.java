@@ -44,7 +44,7 @@ class HuckMetricsTest {
     }
 
     @Test
-    void everyMetricIsAMeterWithAnIdiomaticName() {
+    void everyMetricBecomesAMeterWithAMicrometerStyleName() {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         new HuckMetrics(node).bindTo(registry);
         assertEquals(1, registry.get("huck.has.leader").gauge().value());
@@ -57,7 +57,7 @@ class HuckMetricsTest {
 
     /** Equal names let one dashboard work with both sources. */
     @Test
-    void prometheusSeesTheNamesOfTheNodesOwnPage() {
+    void prometheusRegistryUsesTheSameNamesAsTheNodesMetricsEndpoint() {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         new HuckMetrics(node).bindTo(registry);
         String text = registry.scrape();
@@ -78,7 +78,7 @@ class HuckMetricsTest {
 
     /** The set of series changes at run time: a leader has metrics per peer, and a follower has none. */
     @Test
-    void metersComeAndGoWithTheirValues() throws InterruptedException {
+    void metersAreAddedAndRemovedWithTheirSamples() throws InterruptedException {
         SimpleMeterRegistry registry = new SimpleMeterRegistry();
         try (HuckMetrics bound = new HuckMetrics(node)) {
             bound.bindTo(registry);

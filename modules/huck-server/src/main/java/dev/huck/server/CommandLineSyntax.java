@@ -3,7 +3,7 @@ package dev.huck.server;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Redirect;
-import dev.huck.server.HuckServer.OwnOption;
+import dev.huck.server.HuckServer.CustomOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -33,23 +33,23 @@ final class CommandLineSyntax {
     static final String PRINT = "print-config";
     static final String COMPLETION = "print-completion";
     /** The value labels that mark an option as secret, so that its value is never shown. */
-    private static final Set<String> SECRETS = Set.of("password", "secret");
+    private static final Set<String> SECRET_LABELS = Set.of("password", "secret");
 
     /** Options that make the program do something other than run a node, with their short names and help texts. */
-    private static final List<Option> ACTIONS = List.of(
-            new Option("", CHECK, "", "check all settings and the files that they name, and exit"),
-            new Option("", PRINT, "", "print the effective settings and where each was set, and exit"),
-            new Option("", COMPLETION, "", "print a completion script for bash and zsh, and exit"),
-            new Option("v", VERSION, "", "print the version"),
-            new Option("h", HELP, "", "print this help"));
+    private static final List<OptionDefinition> ACTIONS = List.of(
+            new OptionDefinition("", CHECK, "", "check all settings and the files that they name, and exit"),
+            new OptionDefinition("", PRINT, "", "print the effective settings and where each was set, and exit"),
+            new OptionDefinition("", COMPLETION, "", "print a completion script for bash and zsh, and exit"),
+            new OptionDefinition("v", VERSION, "", "print the version"),
+            new OptionDefinition("h", HELP, "", "print this help"));
 
     private final HuckServer server;
-    private final List<Option> options;
+    private final List<OptionDefinition> options;
     private final Set<String> names;
     private final Set<String> secrets;
 
     /** A built-in or application-defined option. Aliases have an empty help text. */
-    private record Option(String letter, String name, String label, String help) {
+    private record OptionDefinition(String letter, String name, String label, String help) {
         boolean isFlag() {
             return label.isEmpty();
         }
@@ -74,10 +74,10 @@ final class CommandLineSyntax {
     CommandLineSyntax(HuckServer server) {
         this.server = server;
         this.options = options(server);
-        this.names = options.stream().map(Option::name).collect(Collectors.toCollection(LinkedHashSet::new));
+        this.names = options.stream().map(OptionDefinition::name).collect(Collectors.toCollection(LinkedHashSet::new));
         this.secrets = options.stream()
-                .filter(option -> SECRETS.contains(option.label()))
-                .map(Option::name)
+                .filter(option -> SECRET_LABELS.contains(option.label()))
+                .map(OptionDefinition::name)
                 .collect(Collectors.toSet());
     }
 
@@ -88,7 +88,10 @@ final class CommandLineSyntax {
 
     /** The long names of the flags, which are true when given without a value. */
     Set<String> flags() {
-        return options.stream().filter(Option::isFlag).map(Option::name).collect(Collectors.toSet());
+        return options.stream()
+                .filter(OptionDefinition::isFlag)
+                .map(OptionDefinition::name)
+                .collect(Collectors.toSet());
     }
 
     /** Whether a setting's value must never be shown. */
@@ -96,16 +99,16 @@ final class CommandLineSyntax {
         return secrets.contains(name);
     }
 
-    private static List<Option> options(HuckServer server) {
-        List<Option> options = new ArrayList<>();
-        for (OwnOption own : server.options) {
-            options.add(new Option("", own.name(), own.label(), own.help()));
+    private static List<OptionDefinition> options(HuckServer server) {
+        List<OptionDefinition> options = new ArrayList<>();
+        for (CustomOption own : server.options) {
+            options.add(new OptionDefinition("", own.name(), own.label(), own.help()));
         }
         for (Setting setting : Setting.values()) {
-            options.add(new Option(setting.letter(), setting.longName(), setting.label(), setting.help()));
+            options.add(new OptionDefinition(setting.letter(), setting.longName(), setting.label(), setting.help()));
         }
-        for (Alias alias : Alias.ALL) {
-            options.add(new Option("", alias.name(), "", ""));
+        for (FlagAlias alias : FlagAlias.ALL) {
+            options.add(new OptionDefinition("", alias.name(), "", ""));
         }
         return options;
     }
@@ -113,11 +116,11 @@ final class CommandLineSyntax {
     /**
      * Parses a command line.
      *
-     * @param secretApart whether the launcher script has removed a secret from the command line
+     * @param secretRemoved whether the launcher script has removed a secret from the command line
      * @return the values by long name, including {@link #HELP} and the other actions if they were requested
      * @throws UsageException for unknown options
      */
-    Map<String, Given> parse(String[] line, boolean secretApart) {
+    Map<String, SettingValue> parse(String[] line, boolean secretRemoved) {
         CommandSpec spec = spec(true, Map.of());
         ACTIONS.forEach(action -> spec.addOption(flag(action, true)));
         CommandLine commandLine = new CommandLine(spec);
@@ -128,16 +131,16 @@ final class CommandLineSyntax {
         try {
             parsed = commandLine.parseArgs(line);
         } catch (UnmatchedArgumentException e) {
-            boolean secret = secretApart
+            boolean secret = secretRemoved
                     || Arrays.stream(line)
                             .anyMatch(word ->
                                     isSecret(word.replaceFirst("^-+", "").replaceFirst("=.*", "")));
-            throw new UsageException(unknown(e.getUnmatched().get(0), secret));
+            throw new UsageException(unknownArgumentMessage(e.getUnmatched().get(0), secret));
         } catch (ParameterException e) {
             throw new UsageException(String.valueOf(e.getMessage()));
         }
-        Map<String, Given> given = new HashMap<>();
-        for (Option option : options) {
+        Map<String, SettingValue> given = new HashMap<>();
+        for (OptionDefinition option : options) {
             Object value = parsed.matchedOptionValue("--" + option.name(), null);
             if (value != null) {
                 String text = value instanceof List<?> several
@@ -145,12 +148,13 @@ final class CommandLineSyntax {
                         : (String) value;
                 given.put(
                         option.name(),
-                        new Given("--" + option.name(), text, Source.COMMAND_LINE, isSecret(option.name())));
+                        new SettingValue(
+                                "--" + option.name(), text, SettingSource.COMMAND_LINE, isSecret(option.name())));
             }
         }
-        for (Option action : ACTIONS) {
+        for (OptionDefinition action : ACTIONS) {
             if (parsed.hasMatchedOption("--" + action.name())) {
-                given.put(action.name(), new Given("--" + action.name(), "true", Source.COMMAND_LINE));
+                given.put(action.name(), new SettingValue("--" + action.name(), "true", SettingSource.COMMAND_LINE));
             }
         }
         return given;
@@ -160,12 +164,12 @@ final class CommandLineSyntax {
      * Builds the error message for an unknown argument. The argument is not quoted if it may be part of a secret that
      * the shell has split.
      */
-    private String unknown(String argument, boolean afterSecret) {
+    private String unknownArgumentMessage(String argument, boolean afterSecret) {
         if (afterSecret && !argument.startsWith("--")) {
             return "unknown argument, not shown as it may be part of a password; put a password with spaces in quotes";
         }
         String name = argument.replaceFirst("=.*", "");
-        return "unknown argument '" + name + "'" + meant("--", name);
+        return "unknown argument '" + name + "'" + suggestion("--", name);
     }
 
     /**
@@ -173,11 +177,11 @@ final class CommandLineSyntax {
      *
      * @param dashes the prefix for the suggested name
      */
-    String meant(String dashes, String unknown) {
+    String suggestion(String dashes, String unknown) {
         String name = unknown.replaceFirst("^-+", "").toLowerCase(Locale.ROOT);
-        return Stream.concat(names().stream(), ACTIONS.stream().map(Option::name))
-                .filter(known -> distance(name, known) <= Math.max(1, known.length() / 3))
-                .min(Comparator.comparingInt(known -> distance(name, known)))
+        return Stream.concat(names().stream(), ACTIONS.stream().map(OptionDefinition::name))
+                .filter(known -> editDistance(name, known) <= Math.max(1, known.length() / 3))
+                .min(Comparator.comparingInt(known -> editDistance(name, known)))
                 .map(known -> ": did you mean " + dashes + known + "?")
                 .orElse("; --help lists the options");
     }
@@ -186,7 +190,7 @@ final class CommandLineSyntax {
      * Returns the Levenshtein distance: how many letters must be added, removed or replaced to turn one word into the
      * other.
      */
-    private static int distance(String one, String other) {
+    private static int editDistance(String one, String other) {
         int[] row = IntStream.rangeClosed(0, other.length()).toArray();
         for (int i = 1; i <= one.length(); i++) {
             int diagonal = row[0];
@@ -213,12 +217,12 @@ final class CommandLineSyntax {
                 Integer.toString(server.port),
                 Setting.DEFAULT_DIRECTORY,
                 server.directory.isEmpty() ? server.name + "-data, or " + server.name + "-data-ID" : server.directory);
-        CommandLine line = new CommandLine(described(defaults));
+        CommandLine line = new CommandLine(specForHelp(defaults));
         line.setUsageHelpAutoWidth(true);
         return line.getUsageMessage(CommandLine.Help.Ansi.OFF);
     }
 
-    private CommandSpec described(Map<String, String> placeholders) {
+    private CommandSpec specForHelp(Map<String, String> placeholders) {
         CommandSpec spec = spec(false, placeholders);
         ACTIONS.forEach(action -> spec.addOption(flag(action, false)));
         return spec;
@@ -237,7 +241,7 @@ final class CommandLineSyntax {
                 Setting.REDIRECT, words(Redirect.values()),
                 Setting.LOGLEVEL, words(LogLevel.values()));
         CommandSpec spec = CommandSpec.create().name(server.name);
-        for (OptionSpec option : described(Map.of()).options()) {
+        for (OptionSpec option : specForHelp(Map.of()).options()) {
             OptionSpec.Builder completed = OptionSpec.builder(option.names());
             Setting setting = Setting.named(option.longestName().replaceFirst("^--", ""));
             if (setting != null && choices.containsKey(setting)) {
@@ -268,13 +272,13 @@ final class CommandLineSyntax {
                         "Each option can also be set in the environment (--election-timeout-min is"
                                 + " HUCK_ELECTION_TIMEOUT_MIN) or in the file that --config names"
                                 + " (election-timeout-min 600ms). Uhaha's flags are also accepted: "
-                                + Alias.ALL.stream()
+                                + FlagAlias.ALL.stream()
                                         .map(alias -> "--" + alias.name())
                                         .collect(Collectors.joining(", "))
                                 + ".")
                 .abbreviateSynopsis(true)
                 .sortOptions(false);
-        for (Option option : options) {
+        for (OptionDefinition option : options) {
             String help = option.help();
             if (help.isEmpty() && !allNames) {
                 continue;
@@ -287,13 +291,13 @@ final class CommandLineSyntax {
         return spec;
     }
 
-    private static OptionSpec flag(Option action, boolean allNames) {
+    private static OptionSpec flag(OptionDefinition action, boolean allNames) {
         return OptionSpec.builder(action.names(allNames).toArray(new String[0]))
                 .description(action.help())
                 .build();
     }
 
-    private static OptionSpec option(Option option, List<String> names, String help) {
+    private static OptionSpec option(OptionDefinition option, List<String> names, String help) {
         OptionSpec.Builder built = OptionSpec.builder(names.toArray(new String[0]))
                 .type(String.class)
                 .description(help.replace("%", "%%"));

@@ -23,7 +23,7 @@ final class ConfigurationFile {
     private static final String CURLY_QUOTES = "\u201c\u201d\u201e\u2018\u2019\u201a\u00ab\u00bb";
 
     private final CommandLineSyntax syntax;
-    private final Map<String, Given> settings = new LinkedHashMap<>();
+    private final Map<String, SettingValue> settings = new LinkedHashMap<>();
 
     private ConfigurationFile(CommandLineSyntax syntax) {
         this.syntax = syntax;
@@ -43,21 +43,21 @@ final class ConfigurationFile {
      * @return the values by name
      * @throws UsageException if the file can't be read
      */
-    static Map<String, Given> read(Given file, CommandLineSyntax syntax, Mistakes mistakes) {
+    static Map<String, SettingValue> read(SettingValue file, CommandLineSyntax syntax, UsageErrors mistakes) {
         ConfigurationFile reader = new ConfigurationFile(syntax);
         int number = 0;
-        for (String line : TextFile.text(file).lines().toList()) {
+        for (String line : TextFileReader.text(file).lines().toList()) {
             number++;
             String place = file.value() + ":" + number;
-            String text = TextFile.trimmed(line);
+            String text = TextFileReader.trimmed(line);
             if (!text.isEmpty() && !text.startsWith("#")) {
-                mistakes.in(() -> reader.line(place, text));
+                mistakes.collect(() -> reader.parseLine(place, text));
             }
         }
         return reader.settings;
     }
 
-    private void line(String place, String text) {
+    private void parseLine(String place, String text) {
         Matcher setting = LINE.matcher(text);
         if (!setting.matches()) {
             throw new UsageException(place + ": not a setting; write a name, a space and a value");
@@ -65,19 +65,20 @@ final class ConfigurationFile {
         String name = setting.group(1).toLowerCase(Locale.ROOT).replace('_', '-');
         if (!syntax.names().contains(name)) {
             // The message omits the value, which may be a password.
-            throw new UsageException(place + ": unknown setting '" + setting.group(1) + "'" + syntax.meant("", name));
+            throw new UsageException(
+                    place + ": unknown setting '" + setting.group(1) + "'" + syntax.suggestion("", name));
         }
         if (name.equals(Setting.CONFIG.longName())) {
             throw new UsageException(place + ": a configuration file can't include another one");
         }
         String written = setting.group(2) == null ? "" : setting.group(2);
         if (syntax.isSecret(name)
-                && !isQuoted(written)
+                && !startsWithQuote(written)
                 && COMMENT.matcher(written).find()) {
             throw new UsageException(
                     place + ": " + name + ": put the value in quotes, as a # after a space begins a comment");
         }
-        String value = value(written)
+        String value = parseValue(written)
                 .orElseThrow(() -> new UsageException(place + ": " + name
                         + ": put the whole value between two straight quotes (\" or '), or leave them out"));
         if (value.isEmpty() && syntax.flags().contains(name)) {
@@ -85,13 +86,13 @@ final class ConfigurationFile {
         } else if (value.isEmpty()) {
             throw new UsageException(place + ": " + name + " has no value");
         }
-        Given given = new Given(place + ": " + name, value, Source.FILE, syntax.isSecret(name));
-        Given earlier = settings.putIfAbsent(name, given);
+        SettingValue given = new SettingValue(place + ": " + name, value, SettingSource.FILE, syntax.isSecret(name));
+        SettingValue earlier = settings.putIfAbsent(name, given);
         if (earlier != null) {
             if (!name.equals(Setting.JOIN.longName())) {
                 throw new UsageException(place + ": " + name + " is set twice");
             }
-            settings.put(name, given.with(earlier.value() + "," + value));
+            settings.put(name, given.withValue(earlier.value() + "," + value));
         }
     }
 
@@ -101,8 +102,8 @@ final class ConfigurationFile {
      * @param written the rest of the line after the setting's name
      * @return the value; empty if the quotes don't match
      */
-    private static Optional<String> value(String written) {
-        if (!isQuoted(written)) {
+    private static Optional<String> parseValue(String written) {
+        if (!startsWithQuote(written)) {
             return Optional.of(withoutComment(written));
         }
         char quote = written.charAt(0);
@@ -118,10 +119,10 @@ final class ConfigurationFile {
     }
 
     private static String withoutComment(String text) {
-        return TextFile.trimmed(COMMENT.matcher(text).replaceFirst(""));
+        return TextFileReader.trimmed(COMMENT.matcher(text).replaceFirst(""));
     }
 
-    private static boolean isQuoted(String written) {
+    private static boolean startsWithQuote(String written) {
         return !written.isEmpty() && ("\"'" + CURLY_QUOTES).indexOf(written.charAt(0)) >= 0;
     }
 
@@ -130,11 +131,11 @@ final class ConfigurationFile {
      *
      * @return empty if the file format can't represent the value, for example because it contains a line break
      */
-    static Optional<String> written(String value) {
+    static Optional<String> format(String value) {
         for (String form : new String[] {value, '"' + value + '"', "'" + value + "'"}) {
             if (form.lines().count() == 1
-                    && TextFile.trimmed(form).equals(form)
-                    && value(form).filter(value::equals).isPresent()) {
+                    && TextFileReader.trimmed(form).equals(form)
+                    && parseValue(form).filter(value::equals).isPresent()) {
                 return Optional.of(form);
             }
         }

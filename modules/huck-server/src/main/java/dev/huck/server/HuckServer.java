@@ -41,7 +41,7 @@ public final class HuckServer {
 
     final String name;
     final Supplier<? extends Machine> machine;
-    final List<OwnOption> options = new ArrayList<>();
+    final List<CustomOption> options = new ArrayList<>();
     String version;
     String description = "A server that survives the loss of a minority of its machines.";
     int port = 7481;
@@ -50,12 +50,12 @@ public final class HuckServer {
     Runnable check = () -> {};
 
     /** An option that the application declares in addition to Huck's options. */
-    record OwnOption(String name, String label, String help, Consumer<String> value) {}
+    record CustomOption(String name, String label, String help, Consumer<String> value) {}
 
     private HuckServer(String name, Supplier<? extends Machine> machine) {
         this.name = name;
         this.machine = machine;
-        this.version = Program.versionOf(machine.getClass());
+        this.version = ServerRunner.versionOf(machine.getClass());
     }
 
     /**
@@ -153,14 +153,14 @@ public final class HuckServer {
      */
     public HuckServer option(String option, String label, String help, Consumer<String> value) {
         boolean taken = Setting.named(option) != null
-                || Alias.isOne(option)
+                || FlagAlias.isAlias(option)
                 || RESERVED.contains(option)
                 || options.stream().anyMatch(own -> own.name().equals(option));
         if (taken || !option.matches("[a-z][a-z0-9-]+")) {
             throw new IllegalArgumentException("'" + option + "' can't be an option's name: use at least two lower-case"
                     + " letters, digits or dashes, and a name that no other option has");
         }
-        options.add(new OwnOption(option, label, help, value));
+        options.add(new CustomOption(option, label, help, value));
         return this;
     }
 
@@ -174,7 +174,8 @@ public final class HuckServer {
      */
     public void run(String... arguments) {
         Runtime runtime = Runtime.getRuntime();
-        int code = new Program(this, Environment.variables(), System.out, System.err, Node::open).run(arguments);
+        int code = new ServerRunner(this, ProcessEnvironment.variables(), System.out, System.err, Node::open)
+                .run(arguments);
         try {
             runtime.exit(code);
         } catch (OutOfMemoryError e) {

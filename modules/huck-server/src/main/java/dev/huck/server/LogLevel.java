@@ -35,14 +35,14 @@ enum LogLevel {
         };
     }
 
-    static LogLevel of(Given given) {
+    static LogLevel of(SettingValue given) {
         String wanted = given.value().toLowerCase(Locale.ROOT);
         for (LogLevel level : values()) {
             if (wanted.equals(level.toString()) || wanted.equals(level.alias)) {
                 return level;
             }
         }
-        throw given.refused(
+        throw given.invalid(
                 "allowed are " + Arrays.stream(values()).map(LogLevel::toString).collect(Collectors.joining(", "))
                         + " (or silent, warn, info, verb)");
     }

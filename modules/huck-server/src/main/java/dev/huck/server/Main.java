@@ -30,7 +30,7 @@ public final class Main {
             }
         } catch (UsageException e) {
             System.err.println("huck-server: " + e.getMessage());
-            System.exit(Program.CALLED_WRONGLY);
+            System.exit(ServerRunner.USAGE_ERROR);
         }
     }
 

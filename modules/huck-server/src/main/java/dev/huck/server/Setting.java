@@ -88,8 +88,7 @@ enum Setting {
     SESSION_EXPIRY("time", "how long an idle exactly-once session lasts; applies to a new cluster (default: 1h)"),
     MAX_SESSIONS("number", "maximum number of exactly-once sessions; applies to a new cluster (default: 10000)"),
     SESSION_REPLY_BYTES(
-            "size",
-            "maximum size of a session's unacknowledged replies; applies to a new cluster (default: 256kb)"),
+            "size", "maximum size of a session's unacknowledged replies; applies to a new cluster (default: 256kb)"),
     SESSION_TOTAL_BYTES("size", "memory limit for all exactly-once sessions; applies to a new cluster (default: 64mb)"),
     MAX_COMMAND("size", "maximum length of a command (default: 64mb)"),
     MAX_ARGUMENTS("number", "maximum number of arguments of a command (default: 1048576)"),

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigurationFileTest {
-    private static final HuckServer SERVER = HuckServer.of("test", IdleMachine::new);
+    private static final HuckServer SERVER = HuckServer.of("test", EmptyMachine::new);
 
     @TempDir
     Path folder;
@@ -43,7 +43,7 @@ class ConfigurationFileTest {
         all[0] = "--config";
         all[1] = file.toString();
         System.arraycopy(line, 0, all, 2, line.length);
-        return new Arguments(SERVER, all, environment).options(() -> List.of("lmdb"));
+        return new ServerSettings(SERVER, all, environment).options(() -> List.of("lmdb"));
     }
 
     private Options options(String text) throws IOException {
@@ -59,7 +59,7 @@ class ConfigurationFileTest {
                 "Durability: \"medium\"\r\nheartbeat '50ms'\r\nfollower_reads true\r\n",
                 "\uFEFFdurability\tmedium\nheartbeat\t50ms\nfollower-reads\n",
             })
-    void settingsAreReadAsPeopleWriteThem(String text) throws IOException {
+    void fileAcceptsCommonSyntaxVariantsAndEncodings(String text) throws IOException {
         for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
             if (text.startsWith("\uFEFF") && !charset.equals(StandardCharsets.UTF_8)) {
                 continue; // The file would have two byte order marks.
@@ -73,7 +73,7 @@ class ConfigurationFileTest {
 
     /** Random settings must be read back unchanged, whatever the file's syntax variant, line ends and encoding. */
     @Test
-    void fileGivesTheSameHoweverItIsWrittenAndSaved() throws IOException {
+    void randomlyFormattedFileGivesTheSameSettings() throws IOException {
         Random random = new Random(28);
         List<Setting> settings = List.of(
                 Setting.ID,
@@ -86,16 +86,16 @@ class ConfigurationFileTest {
         for (int i = 0; i < 500; i++) {
             Map<Setting, String> wanted = new EnumMap<>(Setting.class);
             for (Setting setting : settings) {
-                String value = WrittenFile.value(random);
-                if (random.nextBoolean() && ConfigurationFile.written(value).isPresent()) {
+                String value = RandomConfigFile.value(random);
+                if (random.nextBoolean() && ConfigurationFile.format(value).isPresent()) {
                     wanted.put(setting, value);
                 }
             }
-            WrittenFile file = new WrittenFile(random, wanted);
+            RandomConfigFile file = new RandomConfigFile(random, wanted);
             Path saved = Files.write(folder.resolve("saved.conf"), file.bytes());
-            Arguments read = new Arguments(SERVER, new String[] {"--config", saved.toString()}, Map.of());
+            ServerSettings read = new ServerSettings(SERVER, new String[] {"--config", saved.toString()}, Map.of());
             for (Setting setting : settings) {
-                Given given = read.given(setting);
+                SettingValue given = read.given(setting);
                 assertEquals(wanted.get(setting), given == null ? null : given.value(), () -> "in\n" + file.text());
             }
         }
@@ -104,7 +104,7 @@ class ConfigurationFileTest {
     /** For any file content, parsing either succeeds or fails with a usage message. Part of {@code bin/huck-fuzz}. */
     @Test
     @Tag("fuzz")
-    void anyBytesAreReadOrRefused() throws IOException {
+    void randomBytesAreParsedOrRejectedWithAMessage() throws IOException {
         long seed = Long.getLong("huck.seed", 29);
         Random random = new Random(seed);
         long end = System.nanoTime() + Long.getLong("huck.fuzz.seconds", 0) * 1_000_000_000L;
@@ -123,7 +123,7 @@ class ConfigurationFileTest {
             }
             Files.write(saved, bytes.toByteArray());
             try {
-                new Arguments(SERVER, new String[] {"--config", saved.toString()}, Map.of())
+                new ServerSettings(SERVER, new String[] {"--config", saved.toString()}, Map.of())
                         .options(() -> List.of("lmdb"));
             } catch (UsageException e) {
                 assertFalse(String.valueOf(e.getMessage()).isBlank());
@@ -148,20 +148,20 @@ class ConfigurationFileTest {
                 "auth = \"a #b\"|a #b",
                 "ADDR\u00a0:1\u00a0|:1",
             })
-    void valueIsWhatPeopleMean(String line, String value) throws IOException {
+    void valuesWithColonsQuotesAndCommentsAreParsedCorrectly(String line, String value) throws IOException {
         Path file = Files.writeString(folder.resolve("one.conf"), line.replace("''", "'"));
-        Arguments read = new Arguments(SERVER, new String[] {"--config", file.toString()}, Map.of());
+        ServerSettings read = new ServerSettings(SERVER, new String[] {"--config", file.toString()}, Map.of());
         assertEquals(
                 List.of(value.replace("''", "'")),
                 Stream.of(Setting.ADDR, Setting.DIR, Setting.AUTH)
                         .map(read::given)
                         .filter(Objects::nonNull)
-                        .map(Given::value)
+                        .map(SettingValue::value)
                         .toList());
     }
 
     @Test
-    void allMistakesAreReportedAtOnce() {
+    void allErrorsInTheFileAreReportedAtOnce() {
         UsageException refused =
                 assertThrows(UsageException.class, () -> options("prot 1\nport x\n\nid a\nid b\nheartbeat fast"));
         assertEquals(
@@ -173,7 +173,7 @@ class ConfigurationFileTest {
     }
 
     @Test
-    void commandLineComesBeforeEnvironmentAndThatBeforeTheFile() throws IOException {
+    void commandLineOverridesEnvironmentAndEnvironmentOverridesFile() throws IOException {
         String text = "port 1\ndurability low\nid file\n";
         Options options = options(
                 text,
@@ -190,7 +190,7 @@ class ConfigurationFileTest {
     }
 
     @Test
-    void membersMayStandOnSeveralLines() throws IOException {
+    void joinMayAppearOnSeveralLines() throws IOException {
         assertEquals(Optional.of("a:1,b:2"), options("join a:1\njoin b:2\n").join());
     }
 
@@ -213,15 +213,16 @@ class ConfigurationFileTest {
                 "election-timeout-min 2s|election-timeout-max 1s| my test.conf:2: election-timeout-max must be longer"
                         + " than",
             })
-    void mistakesAreReportedWithTheirLine(String first, String second, String message) {
+    void errorsAreReportedWithTheirLineNumber(String first, String second, String message) {
         UsageException refused = assertThrows(UsageException.class, () -> options(first + "\n" + second));
         assertTrue(String.valueOf(refused.getMessage()).contains(message), refused.getMessage());
     }
 
     @Test
-    void fileThatIsNotThereOrNoTextIsReported() throws IOException {
+    void missingFileOrInvalidEncodingIsReported() throws IOException {
         UsageException missing = assertThrows(
-                UsageException.class, () -> new Arguments(SERVER, new String[] {"--config", "/no/such"}, Map.of()));
+                UsageException.class,
+                () -> new ServerSettings(SERVER, new String[] {"--config", "/no/such"}, Map.of()));
         assertEquals("--config '/no/such': there is no such file", missing.getMessage());
         UsageException latin = assertThrows(
                 UsageException.class, () -> options("port 1\nid M\u00fcller", StandardCharsets.ISO_8859_1, Map.of()));

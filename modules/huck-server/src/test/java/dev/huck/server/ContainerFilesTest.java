@@ -59,8 +59,8 @@ class ContainerFilesTest {
         line.add("--print-config");
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         PrintStream print = new PrintStream(out, true, UTF_8);
-        Program program = new Program(
-                HuckServer.of("coordinator", IdleMachine::new), environment, print, print, (options, machine) -> {
+        ServerRunner program = new ServerRunner(
+                HuckServer.of("coordinator", EmptyMachine::new), environment, print, print, (options, machine) -> {
                     throw new AssertionError("a node was opened");
                 });
         assertEquals(0, program.run(line.toArray(String[]::new)), () -> out.toString(UTF_8));
@@ -68,7 +68,7 @@ class ContainerFilesTest {
     }
 
     @Test
-    void composeStartsThreeNodesThatDifferInTheirNamesAlone() throws IOException {
+    void composeFileDefinesThreeNodesThatDifferOnlyInTheirNames() throws IOException {
         Map<String, Object> file = map(new Yaml().load(Files.readString(PROJECT.resolve("compose.yaml"))));
         Map<String, Object> services = map(file.get("services"));
         assertEquals(3, services.size());
@@ -88,7 +88,7 @@ class ContainerFilesTest {
     }
 
     @Test
-    void composeUnderstandsItsFile() throws IOException {
+    void dockerComposeAcceptsTheComposeFile() throws IOException {
         assumeTrue(isOnPath("docker-compose"), "no docker-compose on the PATH");
         Process compose = new ProcessBuilder("docker-compose", "--file", "compose.yaml", "config", "--quiet")
                 .directory(PROJECT.toFile())
@@ -104,7 +104,7 @@ class ContainerFilesTest {
     }
 
     @Test
-    void podsFormAClusterOfAsManyAsThereAre() throws IOException {
+    void kubernetesPodsExpectAsManyNodesAsThereAreReplicas() throws IOException {
         String yaml = Files.readString(PROJECT.resolve("deploy/kubernetes/huck.yaml"));
         Map<String, Object> set = StreamSupport.stream(new Yaml().loadAll(yaml).spliterator(), false)
                 .map(ContainerFilesTest::map)

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests a program's custom options and defaults, and the command lines known from Uhaha. */
 class HuckServerTest {
     private final List<String> set = new ArrayList<>();
-    private final HuckServer server = HuckServer.of("ticket", IdleMachine::new)
+    private final HuckServer server = HuckServer.of("ticket", EmptyMachine::new)
             .port(11001)
             .defaults(options -> options.durability(Durability.MEDIUM))
             .option("first", "number", "the first ticket (1)", value -> {
@@ -32,8 +32,9 @@ class HuckServerTest {
             })
             .option("odd-only", "", "skip even numbers", value -> set.add("odd-only " + value));
 
-    private Arguments arguments(String line) {
-        return new Arguments(server, line.isEmpty() ? new String[0] : line.split(" "), Map.of("HUCK_ODD_ONLY", "no"));
+    private ServerSettings arguments(String line) {
+        return new ServerSettings(
+                server, line.isEmpty() ? new String[0] : line.split(" "), Map.of("HUCK_ODD_ONLY", "no"));
     }
 
     private Options options(String line) {
@@ -41,25 +42,25 @@ class HuckServerTest {
     }
 
     @Test
-    void ownOptionsAreSetBeforeTheNodeStarts() {
-        arguments("--first 7").setOwn();
+    void customOptionsAreAppliedBeforeTheNodeStarts() {
+        arguments("--first 7").applyCustomOptions();
         assertEquals(List.of("first 7", "odd-only false"), set);
         set.clear();
-        arguments("--odd-only -first=8").setOwn();
+        arguments("--odd-only -first=8").applyCustomOptions();
         assertEquals(List.of("first 8", "odd-only true"), set);
         UsageException refused =
-                assertThrows(UsageException.class, () -> arguments("--first x").setOwn());
+                assertThrows(UsageException.class, () -> arguments("--first x").applyCustomOptions());
         assertEquals("--first 'x': a number is needed", refused.getMessage());
         assertTrue(new CommandLineSyntax(server).usage(List.of()).contains("--first=number"));
     }
 
     @Test
-    void aMachineWithCommandsThatCanNotBeReachedIsRefused() {
+    void serverRejectsStateMachinesThatShadowBuiltInCommands() {
         assertTrue(options("").refusesHiddenCommands());
     }
 
     @Test
-    void anOptionThatHuckHasCanNotBeAddedAgain() {
+    void customOptionCannotReuseAnExistingName() {
         assertThrows(IllegalArgumentException.class, () -> server.option("port", "", "", value -> {}));
         assertThrows(IllegalArgumentException.class, () -> server.option("-x", "", "", value -> {}));
         for (String taken : List.of("nosync", "localtime", "help", "version", "jvm", "first")) {
@@ -68,21 +69,21 @@ class HuckServerTest {
     }
 
     @Test
-    void ownOptionsCanBeCheckedTogether() {
+    void customOptionsCanBeValidatedTogether() {
         server.check(() -> {
             if (set.size() < 2) {
                 throw new IllegalArgumentException("--first is needed");
             }
         });
-        arguments("--first 7").setOwn();
+        arguments("--first 7").applyCustomOptions();
         set.clear();
         UsageException refused =
-                assertThrows(UsageException.class, () -> arguments("").setOwn());
+                assertThrows(UsageException.class, () -> arguments("").applyCustomOptions());
         assertEquals("--first is needed", refused.getMessage());
     }
 
     @Test
-    void defaultsOfTheProgramApplyUntilOthersAreSet() {
+    void programDefaultsApplyUnlessTheUserOverridesThem() {
         assertEquals("127.0.0.1:11001", options("").address());
         assertEquals(Durability.MEDIUM, options("").durability());
         assertEquals(Durability.HIGH, options("--durability high").durability());
@@ -90,12 +91,12 @@ class HuckServerTest {
 
     @ParameterizedTest
     @CsvSource({"'', ticket-data", "-n 1, ticket-data-1", "-n a/../b, ticket-data-a%2F..%2Fb", "-n 1 -d x, x"})
-    void eachNodeHasADirectoryOfItsOwn(String line, String directory) {
+    void defaultDirectoryIncludesTheNodeId(String line, String directory) {
         assertEquals(Path.of(directory), options(line).directory());
     }
 
     @Test
-    void commandsOfUhahasReadmeWork() {
+    void commandLinesFromUhahasReadmeWork() {
         Options first = options("-n 1 -a :11001");
         assertEquals("127.0.0.1:11001", first.address());
         Options second = options("-n 2 -a :11002 -j :11001");
@@ -105,7 +106,7 @@ class HuckServerTest {
     }
 
     @Test
-    void optionsOfUhahaWork() {
+    void uhahaFlagsAreAcceptedAsAliases() {
         assertEquals(Durability.LOW, options("--nosync").durability());
         assertEquals(Durability.HIGH, options("-sync").durability());
         assertEquals(Consistency.LOW, options("--openreads --localtime").consistency());
@@ -118,7 +119,7 @@ class HuckServerTest {
     }
 
     @Test
-    void backupCanNotBeRestoredIntoAnotherCluster() {
+    void restoreCannotBeCombinedWithJoin() {
         UsageException refused = assertThrows(UsageException.class, () -> options("--restore backup -j :7000"));
         assertTrue(String.valueOf(refused.getMessage()).contains("new cluster"), refused.getMessage());
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Checks that a node with a completely full heap stops, although it has no memory left for the shutdown. */
 @Tag("ci")
 class OutOfMemoryTest {
-    private static final long PATIENCE_SECONDS = 120;
+    private static final long TIMEOUT_SECONDS = 120;
     private static final String CAUSE = "[^\n]*(out of memory|heap space).*";
 
     @TempDir
@@ -35,26 +35,26 @@ class OutOfMemoryTest {
 
     @ParameterizedTest
     @CsvSource({"Serial, fill", "G1, fill", "Serial, refill"})
-    void programExitsWithTheCodeForAFailure(String collector, String command) throws Exception {
-        Ended ended = run(collector, command, "server", "-p", "0", "-d", data());
+    void serverExitsWithTheFailureCodeWhenTheHeapIsFull(String collector, String command) throws Exception {
+        ProcessResult ended = run(collector, command, "server", "-p", "0", "-d", data());
         assertEquals(3, ended.code(), ended.printed());
         assertTrue(ended.printed().matches("(?s).*glutton: stopped: " + CAUSE), ended.printed());
     }
 
     @Test
-    void programThatEmbedsANodeIsToldWhyAndGoesOn() throws Exception {
-        Ended ended = run("Serial", "fill", "embedded", data());
+    void embeddingProgramGetsTheOutOfMemoryCauseAndKeepsRunning() throws Exception {
+        ProcessResult ended = run("Serial", "fill", "embedded", data());
         assertEquals(0, ended.code(), ended.printed());
         assertTrue(ended.printed().matches("(?s).*ended: " + CAUSE), ended.printed());
     }
 
-    private record Ended(int code, String printed) {}
+    private record ProcessResult(int code, String printed) {}
 
     private String data() {
         return folder.resolve("data").toString();
     }
 
-    private Ended run(String collector, String command, String... arguments) throws Exception {
+    private ProcessResult run(String collector, String command, String... arguments) throws Exception {
         List<String> line = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx32m",
@@ -62,7 +62,7 @@ class OutOfMemoryTest {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classPath(),
-                Glutton.class.getName()));
+                HeapFillingMachine.class.getName()));
         line.addAll(List.of(arguments));
         Path errors = folder.resolve("errors");
         Process process =
@@ -70,12 +70,12 @@ class OutOfMemoryTest {
         try (BufferedReader out = process.inputReader(UTF_8);
                 Socket client = new Socket(InetAddress.getLoopbackAddress(), port(out))) {
             // The command is refused until the node has become leader, so repeat it.
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
             do {
                 send(client, command);
             } while (!process.waitFor(1, TimeUnit.SECONDS) && System.nanoTime() - end < 0);
             assertFalse(process.isAlive(), "the process hangs: " + Files.readString(errors));
-            return new Ended(
+            return new ProcessResult(
                     process.exitValue(), out.lines().collect(Collectors.joining("\n")) + Files.readString(errors));
         } finally {
             process.destroyForcibly().waitFor();

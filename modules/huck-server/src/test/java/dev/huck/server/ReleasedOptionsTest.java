@@ -22,24 +22,24 @@ import org.junit.jupiter.api.Test;
  * do.
  */
 class ReleasedOptionsTest {
-    private static final HuckServer SERVER = HuckServer.of("test", IdleMachine::new);
+    private static final HuckServer SERVER = HuckServer.of("test", EmptyMachine::new);
 
     /** Matches an option's line in the help: an optional short name, the long name, and the value's placeholder. */
     private static final Pattern OPTION = Pattern.compile("^  (?:-(\\w), |    )--([a-z-]+)(\\[?=\\S+)?(?: .*)?");
 
-    private record Option(String letter, String name, boolean hasValue) {
+    private record ReleasedOption(String letter, String name, boolean hasValue) {
         String variable() {
             return "HUCK_" + name.toUpperCase(Locale.ROOT).replace('-', '_');
         }
     }
 
-    private static List<Option> released() throws IOException {
-        List<Option> options = new ArrayList<>();
+    private static List<ReleasedOption> released() throws IOException {
+        List<ReleasedOption> options = new ArrayList<>();
         for (String line : releasedHelp()) {
             Matcher option = OPTION.matcher(line);
             // Skip actions such as --help, which are not settings, and --config, which would be read as a file.
             if (option.matches() && option.group(3) != null && !option.group(2).equals("config")) {
-                options.add(new Option(
+                options.add(new ReleasedOption(
                         option.group(1), option.group(2), option.group(3).startsWith("=")));
             }
         }
@@ -61,7 +61,7 @@ class ReleasedOptionsTest {
         return lines;
     }
 
-    private static List<Given> given(Arguments arguments) {
+    private static List<SettingValue> given(ServerSettings arguments) {
         return Arrays.stream(Setting.values())
                 .map(arguments::given)
                 .filter(Objects::nonNull)
@@ -69,15 +69,15 @@ class ReleasedOptionsTest {
     }
 
     @Test
-    void everyReleasedOptionIsTakenInEachOfItsSpellings() throws IOException {
-        for (Option option : released()) {
+    void everyReleasedOptionIsAcceptedInEachOfItsSpellings() throws IOException {
+        for (ReleasedOption option : released()) {
             List<String> spellings = new ArrayList<>(List.of("--" + option.name(), "-" + option.name()));
             if (option.letter() != null) {
                 spellings.add("-" + option.letter());
             }
             for (String spelling : spellings) {
                 String[] line = option.hasValue() ? new String[] {spelling, "x"} : new String[] {spelling};
-                List<Given> given = given(new Arguments(SERVER, line, Map.of()));
+                List<SettingValue> given = given(new ServerSettings(SERVER, line, Map.of()));
                 assertEquals(1, given.size(), spelling);
                 assertEquals(option.hasValue() ? "x" : "true", given.get(0).value(), spelling);
             }
@@ -85,21 +85,21 @@ class ReleasedOptionsTest {
     }
 
     @Test
-    void everyReleasedVariableIsRead() throws IOException {
-        for (Option option : released()) {
-            List<Given> given = given(new Arguments(SERVER, new String[0], Map.of(option.variable(), "x")));
+    void everyReleasedEnvironmentVariableIsRead() throws IOException {
+        for (ReleasedOption option : released()) {
+            List<SettingValue> given = given(new ServerSettings(SERVER, new String[0], Map.of(option.variable(), "x")));
             assertEquals(1, given.size(), option.variable());
             assertEquals("x", given.get(0).value(), option.variable());
         }
     }
 
     @Test
-    void helpAndVersionAreThereStill() {
+    void helpAndVersionOptionsStillWork() {
         for (String help : List.of("-h", "--help", "-help")) {
-            assertTrue(new Arguments(SERVER, new String[] {help}, Map.of()).isHelp());
+            assertTrue(new ServerSettings(SERVER, new String[] {help}, Map.of()).isHelp());
         }
         for (String version : List.of("-v", "--version", "-version")) {
-            assertTrue(new Arguments(SERVER, new String[] {version}, Map.of()).isVersion());
+            assertTrue(new ServerSettings(SERVER, new String[] {version}, Map.of()).isVersion());
         }
     }
 }

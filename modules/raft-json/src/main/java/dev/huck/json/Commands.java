@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class Commands<S> {
     private final S state;
     private final CommandTable.Builder table = CommandTable.builder();
-    private Ticks ticks = Ticks.NONE;
+    private TickSchedule ticks = TickSchedule.NONE;
 
     /**
      * A write command's handler that changes the state and returns the reply.
@@ -212,10 +212,10 @@ public final class Commands<S> {
      * @throws IllegalStateException if a tick has already been declared
      */
     public Commands<S> tick(ToLongFunction<S> next, BiConsumer<S, WriteContext> tick) {
-        if (!ticks.equals(Ticks.NONE)) {
+        if (!ticks.equals(TickSchedule.NONE)) {
             throw new IllegalStateException("a tick is already declared: do all scheduled work in that tick");
         }
-        ticks = new Ticks(() -> next.applyAsLong(state), context -> tick.accept(state, context));
+        ticks = new TickSchedule(() -> next.applyAsLong(state), context -> tick.accept(state, context));
         return this;
     }
 
@@ -223,7 +223,7 @@ public final class Commands<S> {
         return declared -> declared.help(spec.summary(), spec.arguments().toArray(new String[0]));
     }
 
-    Ticks ticks() {
+    TickSchedule ticks() {
         return ticks;
     }
 

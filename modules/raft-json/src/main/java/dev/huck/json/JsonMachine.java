@@ -41,18 +41,18 @@ final class JsonMachine implements Machine {
             .visibility(PropertyAccessor.ALL, Visibility.NONE)
             .visibility(PropertyAccessor.FIELD, Visibility.ANY)
             .enable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
-            .addModules(new JavaTimeModule(), new Jdk8Module(), new OrderModule())
+            .addModules(new JavaTimeModule(), new Jdk8Module(), new DeterministicOrderModule())
             .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
             .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
             .build();
 
-    private static final int FIRST_PIECE = 1 << 16;
+    private static final int INITIAL_BUFFER_BYTES = 1 << 16;
 
     private final Object state;
     private final CommandTable commands;
-    private final Ticks ticks;
+    private final TickSchedule ticks;
 
-    JsonMachine(Object state, CommandTable commands, Ticks ticks) {
+    JsonMachine(Object state, CommandTable commands, TickSchedule ticks) {
         this.ticks = ticks;
         this.state = state;
         this.commands = commands;
@@ -63,7 +63,7 @@ final class JsonMachine implements Machine {
                     null);
         }
         try {
-            ReadBack.checkTypes(JSON, state);
+            RoundTripCheck.checkTypes(JSON, state);
             restore(write());
         } catch (IOException e) {
             throw new HuckException.StartFailed(
@@ -83,9 +83,9 @@ final class JsonMachine implements Machine {
     }
 
     private void restore(byte[] json) throws IOException {
-        Containers containers = Containers.of(JSON, state);
+        OriginalCollections containers = OriginalCollections.capture(JSON, state);
         JSON.readerForUpdating(state).readValue(json);
-        containers.putBack();
+        containers.reinstate();
     }
 
     @Override
@@ -106,7 +106,7 @@ final class JsonMachine implements Machine {
     @Override
     public Snapshot snapshot() {
         return Snapshot.blocking(out -> {
-            ReadBack.checkContent(JSON, state);
+            RoundTripCheck.checkContent(JSON, state);
             byte[] json = write();
             out.writeInt(json.length);
             out.write(json);
@@ -128,7 +128,7 @@ final class JsonMachine implements Machine {
      */
     private static byte[] read(DataInput in) throws IOException {
         int length = in.readInt();
-        byte[] json = new byte[Math.max(0, Math.min(length, FIRST_PIECE))];
+        byte[] json = new byte[Math.max(0, Math.min(length, INITIAL_BUFFER_BYTES))];
         in.readFully(json);
         if (json.length == 0 || (json[0] != '{' && json[0] != '[')) {
             throw new IOException("this is not a state in JSON");

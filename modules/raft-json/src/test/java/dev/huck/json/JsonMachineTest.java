@@ -39,30 +39,31 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class JsonMachineTest {
     /** A state that counts how often each word was sent, in alphabetical order. */
-    private static final class Words {
+    private static final class WordCountState {
         private final Map<String, Integer> counts = new TreeMap<>(Map.of("there from the start", 1));
         private List<String> last = List.of();
         private transient int calls;
     }
 
     private static Machine words() {
-        return Machines.json(new Words(), commands -> commands.write("say word ...", (words, context, command) -> {
-                    words.calls++;
-                    List<String> said = new ArrayList<>();
-                    for (int i = 0; i < command.count(); i++) {
-                        said.add(command.string(i));
-                        words.counts.merge(command.string(i), 1, Integer::sum);
-                    }
-                    words.last = List.copyOf(said);
-                    return said.size();
-                })
-                .write("forget word", (words, context, command) -> words.counts.remove(command.string(0)))
-                .read("all", (words, context, command) -> List.copyOf(words.counts.keySet()))
-                .read("last", (words, context, command) -> words.last)
-                .read("count word", (words, context, command, reply) -> {
-                    Integer count = words.counts.get(command.string(0));
-                    reply.integer(count == null ? 0 : count);
-                }));
+        return Machines.json(
+                new WordCountState(), commands -> commands.write("say word ...", (words, context, command) -> {
+                            words.calls++;
+                            List<String> said = new ArrayList<>();
+                            for (int i = 0; i < command.count(); i++) {
+                                said.add(command.string(i));
+                                words.counts.merge(command.string(i), 1, Integer::sum);
+                            }
+                            words.last = List.copyOf(said);
+                            return said.size();
+                        })
+                        .write("forget word", (words, context, command) -> words.counts.remove(command.string(0)))
+                        .read("all", (words, context, command) -> List.copyOf(words.counts.keySet()))
+                        .read("last", (words, context, command) -> words.last)
+                        .read("count word", (words, context, command, reply) -> {
+                            Integer count = words.counts.get(command.string(0));
+                            reply.integer(count == null ? 0 : count);
+                        }));
     }
 
     @TempDir
@@ -75,7 +76,7 @@ class JsonMachineTest {
     }
 
     @Test
-    void commandsAreFunctionsOfTheState() throws IOException {
+    void declaredCommandsReadAndChangeTheState() throws IOException {
         try (SoloNode node = new SoloNode(folder, JsonMachineTest::words);
                 Client client = node.client()) {
             assertEquals("Int[value=3]", ask(client, "say b a b"));
@@ -87,7 +88,7 @@ class JsonMachineTest {
         }
     }
 
-    private static final class Egg {
+    private static final class EggTimerState {
         private long readyAt = Long.MAX_VALUE;
         private int ready;
     }
@@ -95,7 +96,7 @@ class JsonMachineTest {
     private static Machine eggs() {
         byte[] topic = {1};
         return Machines.json(
-                new Egg(), commands -> commands.prepared("soft", (caller, command) -> Command.of("boil", 50))
+                new EggTimerState(), commands -> commands.prepared("soft", (caller, command) -> Command.of("boil", 50))
                         .write("boil millis", (egg, context, command) -> {
                             egg.readyAt = context.nanos()
                                     + Duration.ofMillis(command.integer(0)).toNanos();
@@ -117,7 +118,7 @@ class JsonMachineTest {
     }
 
     @Test
-    void commandsMayBePreparedAndWaitForATick() throws Exception {
+    void preparedBlockingAndTickHandlersWorkTogether() throws Exception {
         try (SoloNode node = new SoloNode(folder, JsonMachineTest::eggs);
                 Client guest = node.client();
                 Client cook = node.client()) {
@@ -142,7 +143,7 @@ class JsonMachineTest {
     }
 
     @Test
-    void restoredStateIsWrittenInTheSameBytes() throws IOException {
+    void restoredStateSerializesToTheSameBytes() throws IOException {
         byte[] snapshot = saved(words());
         assertEquals(
                 "{\"counts\":{\"there from the start\":1},\"last\":[]}",
@@ -158,14 +159,14 @@ class JsonMachineTest {
      */
     @Test
     @Tag("ci")
-    void machineWeathersTheStorm() {
+    void jsonMachinePassesTheStormSimulation() {
         Storm.of(JsonMachineTest::words)
-                .commands(JsonMachineTest::said)
+                .commands(JsonMachineTest::randomCommand)
                 .seeds(20)
                 .run();
     }
 
-    private static Command said(RandomGenerator random) {
+    private static Command randomCommand(RandomGenerator random) {
         return switch (random.nextInt(6)) {
             case 0 -> Command.of("all");
             case 1 -> Command.of("last");
@@ -175,37 +176,37 @@ class JsonMachineTest {
         };
     }
 
-    private static final class Unwritable {
+    private static final class UnserializableState {
         private final Object anything = new Object();
         private final Thread thread = Thread.currentThread();
     }
 
     @Test
-    void stateThatCanNotBeSavedIsRefusedAtTheStart() {
+    void unserializableStateIsRejectedAtStartup() {
         assertRefused(new HashMap<String, Long>(), "put it into a field");
-        assertRefused(new Unwritable(), "can't be written as JSON");
+        assertRefused(new UnserializableState(), "can't be written as JSON");
     }
 
-    private static final class Seat {
+    private static final class NoDefaultConstructor {
         private final String guest;
 
-        Seat(String guest) {
+        NoDefaultConstructor(String guest) {
             this.guest = guest;
         }
     }
 
-    private static final class Seats {
-        private final Map<String, Seat> seats = new TreeMap<>();
+    private static final class SeatMapState {
+        private final Map<String, NoDefaultConstructor> seats = new TreeMap<>();
     }
 
-    private static final class Anything {
+    private static final class ObjectTypedState {
         private final Map<String, List<Object>> things = new TreeMap<>();
     }
 
-    private interface Shape {}
+    private interface AbstractShape {}
 
-    private static final class Shapes {
-        private final Map<String, Shape> shapes = new TreeMap<>();
+    private static final class AbstractTypedState {
+        private final Map<String, AbstractShape> shapes = new TreeMap<>();
     }
 
     private static void assertRefused(Object state, String why) {
@@ -217,48 +218,52 @@ class JsonMachineTest {
 
     /** The initial state is empty, so only the declared types reveal the problem. */
     @Test
-    void stateThatCouldNotBeReadAgainIsRefusedAtTheStart() {
+    void stateThatCannotBeDeserializedIsRejectedAtStartup() {
         assertRefused(
-                new Seats(), "the field " + Seats.class.getSimpleName() + ".seats could be saved, but not read again: " + Seat.class.getSimpleName() + " needs a constructor");
+                new SeatMapState(),
+                "the field " + SeatMapState.class.getSimpleName() + ".seats could be saved, but not read again: "
+                        + NoDefaultConstructor.class.getSimpleName() + " needs a constructor");
         assertRefused(
-                new Anything(), "the field " + Anything.class.getSimpleName() + ".things could be saved, but not read again: declare the class");
-        assertRefused(new Shapes(), "Shape is abstract");
+                new ObjectTypedState(),
+                "the field " + ObjectTypedState.class.getSimpleName()
+                        + ".things could be saved, but not read again: declare the class");
+        assertRefused(new AbstractTypedState(), "Shape is abstract");
         assertRefused("text", "must be a class of your own");
     }
 
     private record Booking(Instant from, Duration length, Optional<String> guest) {}
 
-    private static class Note {
+    private static class BaseNote {
         private String text = "";
     }
 
-    private static final class SignedNote extends Note {
+    private static final class SignedNote extends BaseNote {
         private String by = "";
     }
 
-    private static final class Bookings {
+    private static final class BookingState {
         private final Map<String, Booking> bookings = new TreeMap<>();
-        private final List<Note> notes = new ArrayList<>();
+        private final List<BaseNote> notes = new ArrayList<>();
     }
 
     @Test
-    void timesAndOptionalsAreSaved() throws IOException {
-        Bookings state = new Bookings();
+    void timesAndOptionalsSurviveASnapshot() throws IOException {
+        BookingState state = new BookingState();
         Machine machine = Machines.json(state, commands -> {});
         Instant now = Instant.ofEpochSecond(1_790_000_000, 123_456_789);
         state.bookings.put("a", new Booking(now, Duration.ofNanos(7), Optional.of("Ann")));
         state.bookings.put("b", new Booking(now, Duration.ofDays(3), Optional.empty()));
-        Bookings other = new Bookings();
+        BookingState other = new BookingState();
         Machines.json(other, commands -> {}).restore(new DataInputStream(new ByteArrayInputStream(saved(machine))));
         assertEquals(state.bookings, other.bookings);
     }
 
     /** If the snapshot succeeded, the log would be deleted, and no node could start from the snapshot. */
     @Test
-    void snapshotThatCouldNotBeReadAgainFails() throws IOException {
-        Bookings state = new Bookings();
+    void snapshotFailsIfItCouldNotBeReadBack() throws IOException {
+        BookingState state = new BookingState();
         Machine machine = Machines.json(state, commands -> {});
-        state.notes.add(new Note());
+        state.notes.add(new BaseNote());
         saved(machine);
         state.notes.add(new SignedNote());
         assertThrows(IOException.class, () -> saved(machine));
@@ -299,7 +304,8 @@ class JsonMachineTest {
             })
     void returnedValuesBecomeReplies(String kind, String reply) throws IOException {
         Supplier<Machine> machines = () -> Machines.json(
-                new Words(), commands -> commands.read("value kind", (words, context, command) -> value(kind)));
+                new WordCountState(),
+                commands -> commands.read("value kind", (words, context, command) -> value(kind)));
         try (SoloNode node = new SoloNode(folder, machines);
                 Client client = node.client()) {
             assertEquals(reply, ask(client, "value " + kind));

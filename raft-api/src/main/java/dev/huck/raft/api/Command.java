@@ -32,7 +32,7 @@ public final class Command {
         }
         this.bytes = bytes;
         this.bounds = bounds;
-        this.name = NameCache.lowerCase(bytes, bounds[0], bounds[1]);
+        this.name = CommandNameCache.lowerCase(bytes, bounds[0], bounds[1]);
     }
 
     /**
@@ -166,7 +166,7 @@ public final class Command {
 
     /** Returns an argument in lower case, cached like command names, for looking up subcommands. */
     String word(int argument) {
-        return NameCache.lowerCase(bytes, start(argument), end(argument));
+        return CommandNameCache.lowerCase(bytes, start(argument), end(argument));
     }
 
     /**
@@ -276,14 +276,14 @@ public final class Command {
     }
 
     private int start(int argument) {
-        return bounds[place(argument)];
+        return bounds[boundsIndex(argument)];
     }
 
     private int end(int argument) {
-        return bounds[place(argument) + 1];
+        return bounds[boundsIndex(argument) + 1];
     }
 
-    private int place(int argument) {
+    private int boundsIndex(int argument) {
         if (argument >= count()) {
             throw new MissingArgumentException(this);
         }

@@ -16,7 +16,7 @@ public class CommandException extends RuntimeException {
     /**
      * The maximum number of bytes of the command's name, and of all arguments together, that Redis quotes in an error.
      */
-    private static final int SHOWN = 128;
+    private static final int MAX_QUOTED_BYTES = 128;
 
     /**
      * Creates an error reply.
@@ -35,12 +35,14 @@ public class CommandException extends RuntimeException {
      */
     public static CommandException unknown(Command command) {
         StringBuilder text = new StringBuilder("ERR unknown command '")
-                .append(beginning(command.typedName()))
+                .append(truncated(command.typedName()))
                 .append("', with args beginning with: ");
         int shown = 0;
-        for (int i = 0; i < command.count() && shown < SHOWN; i++) {
+        for (int i = 0; i < command.count() && shown < MAX_QUOTED_BYTES; i++) {
             ByteBuffer argument = command.buffer(i);
-            text.append('\'').append(beginning(argument, SHOWN - shown)).append("' ");
+            text.append('\'')
+                    .append(truncated(argument, MAX_QUOTED_BYTES - shown))
+                    .append("' ");
             shown += argument.position() + 3;
         }
         return new CommandException(text.toString());
@@ -62,8 +64,8 @@ public class CommandException extends RuntimeException {
      * @param name the full name of the parent command, such as {@code client}
      */
     static CommandException unknownSubcommand(String name, Command command, int argument) {
-        return new CommandException("ERR unknown subcommand '" + beginning(command.buffer(argument), SHOWN) + "'. Try "
-                + beginning(name.toUpperCase(Locale.ROOT).replace('|', ' ')) + " HELP.");
+        return new CommandException("ERR unknown subcommand '" + truncated(command.buffer(argument), MAX_QUOTED_BYTES)
+                + "'. Try " + truncated(name.toUpperCase(Locale.ROOT).replace('|', ' ')) + " HELP.");
     }
 
     /**
@@ -81,7 +83,7 @@ public class CommandException extends RuntimeException {
      * {@code client|setname}.
      */
     static CommandException wrongNumberOfArguments(String name) {
-        return new CommandException("ERR wrong number of arguments for '" + beginning(name) + "' command");
+        return new CommandException("ERR wrong number of arguments for '" + truncated(name) + "' command");
     }
 
     /**
@@ -99,12 +101,12 @@ public class CommandException extends RuntimeException {
      *
      * @param word the word; its position is moved past the returned part
      */
-    private static CharBuffer beginning(ByteBuffer word, int most) {
+    private static CharBuffer truncated(ByteBuffer word, int maxBytes) {
         int end = 0;
-        while (end < most && end < word.limit() && word.get(end) != 0) {
+        while (end < maxBytes && end < word.limit() && word.get(end) != 0) {
             end++;
         }
-        boolean cut = end == most;
+        boolean cut = end == maxBytes;
         CharBuffer text = CharBuffer.allocate(end);
         StandardCharsets.UTF_8
                 .newDecoder()
@@ -114,7 +116,7 @@ public class CommandException extends RuntimeException {
         return text.flip();
     }
 
-    private static CharBuffer beginning(String word) {
-        return beginning(ByteBuffer.wrap(word.getBytes(StandardCharsets.UTF_8)), SHOWN);
+    private static CharBuffer truncated(String word) {
+        return truncated(ByteBuffer.wrap(word.getBytes(StandardCharsets.UTF_8)), MAX_QUOTED_BYTES);
     }
 }

@@ -228,7 +228,9 @@ public final class CommandRegistry<H> {
         }
 
         private Map<String, Entry<H>> subcommandsOf(String name) {
-            for (int i = ordered.size() - 1; i >= 0; i--) { // Search backwards: the parent command is usually the most recent declaration.
+            for (int i = ordered.size() - 1;
+                    i >= 0;
+                    i--) { // Search backwards: the parent command is usually the most recent declaration.
                 Entry<H> entry = ordered.get(i);
                 if (entry.spec.name().equals(name)) {
                     if (entry.subcommands == null) {

@@ -305,7 +305,7 @@ public record CommandSpec(
      */
     public List<CommandArgument> syntax() {
         return arguments.stream()
-                .flatMap(text -> ArgumentParser.parse(text).stream())
+                .flatMap(text -> CommandSyntaxParser.parse(text).stream())
                 .toList();
     }
 

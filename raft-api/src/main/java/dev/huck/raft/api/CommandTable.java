@@ -24,22 +24,22 @@ public final class CommandTable {
     /** An empty table. */
     public static final CommandTable EMPTY = builder().build();
 
-    private final CommandRegistry<Row> rows;
+    private final CommandRegistry<TableEntry> rows;
 
     /**
      * A command's handler, with the methods to dispatch the command to an applier and to run it as part of another
      * command.
      */
-    private interface Row {
+    private interface TableEntry {
         void dispatch(Applier applier, Command command);
 
         void run(WriteContext context, Command command, Reply reply) throws IOException;
     }
 
-    private record Write(WriteHandler handler, boolean mayWait) implements Row {
+    private record WriteEntry(WriteHandler handler, boolean isBlocking) implements TableEntry {
         @Override
         public void dispatch(Applier applier, Command command) {
-            if (mayWait) {
+            if (isBlocking) {
                 applier.writeOrWait(handler, command);
             } else {
                 applier.write(handler, command);
@@ -52,7 +52,7 @@ public final class CommandTable {
         }
     }
 
-    private record Read(ReadHandler handler) implements Row {
+    private record ReadEntry(ReadHandler handler) implements TableEntry {
         @Override
         public void dispatch(Applier applier, Command command) {
             applier.read(handler, command);
@@ -64,7 +64,7 @@ public final class CommandTable {
         }
     }
 
-    private record Local(LocalHandler handler) implements Row {
+    private record LocalEntry(LocalHandler handler) implements TableEntry {
         @Override
         public void dispatch(Applier applier, Command command) {
             applier.reply(reply -> handler.run(command, reply));
@@ -76,7 +76,7 @@ public final class CommandTable {
         }
     }
 
-    private record Prepared(Preparation preparation) implements Row {
+    private record PreparedEntry(Preparation preparation) implements TableEntry {
         @Override
         public void dispatch(Applier applier, Command command) {
             Caller caller = applier.caller();
@@ -89,7 +89,7 @@ public final class CommandTable {
         }
     }
 
-    private record Takeover(ConnectionHandler handler) implements Row {
+    private record TakeoverEntry(ConnectionHandler handler) implements TableEntry {
         @Override
         public void dispatch(Applier applier, Command command) {
             Caller caller = applier.caller();
@@ -144,7 +144,7 @@ public final class CommandTable {
         void run(Command command, Reply reply);
     }
 
-    private CommandTable(CommandRegistry<Row> rows) {
+    private CommandTable(CommandRegistry<TableEntry> rows) {
         this.rows = rows;
     }
 
@@ -166,7 +166,7 @@ public final class CommandTable {
      *     fail the command's {@linkplain CommandSpec#check check}
      */
     public void dispatch(Applier applier, Command command) {
-        Row row = rows.find(command);
+        TableEntry row = rows.find(command);
         if (row == null) {
             throw CommandException.unknown(command);
         }
@@ -185,7 +185,7 @@ public final class CommandTable {
      * @throws IOException in the same cases as {@link WriteHandler#run}
      */
     public void run(WriteContext context, Command command, Reply reply) throws IOException {
-        Row row = rows.find(command);
+        TableEntry row = rows.find(command);
         if (row == null) {
             throw CommandException.unknown(command);
         }
@@ -226,8 +226,8 @@ public final class CommandTable {
      * name such as {@code config|get}, after its {@link #container}.
      */
     public static final class Builder {
-        private final CommandRegistry.Builder<Row> rows =
-                CommandRegistry.builder(respond -> new Local((command, reply) -> respond.accept(reply)));
+        private final CommandRegistry.Builder<TableEntry> rows =
+                CommandRegistry.builder(respond -> new LocalEntry((command, reply) -> respond.accept(reply)));
 
         private UnaryOperator<WriteHandler> around = UnaryOperator.identity();
 
@@ -292,7 +292,8 @@ public final class CommandTable {
          * @return this
          */
         public Builder write(String name, Arity arity, WriteHandler handler, UnaryOperator<CommandSpec> describe) {
-            return add(describe.apply(CommandSpec.of(name, arity, "write")), new Write(around.apply(handler), false));
+            return add(
+                    describe.apply(CommandSpec.of(name, arity, "write")), new WriteEntry(around.apply(handler), false));
         }
 
         /**
@@ -308,7 +309,7 @@ public final class CommandTable {
         public Builder blocking(String name, Arity arity, WriteHandler handler, UnaryOperator<CommandSpec> describe) {
             return add(
                     describe.apply(CommandSpec.of(name, arity, "write", "blocking")),
-                    new Write(around.apply(handler), true));
+                    new WriteEntry(around.apply(handler), true));
         }
 
         /**
@@ -322,7 +323,7 @@ public final class CommandTable {
          */
         public Builder prepared(
                 String name, Arity arity, Preparation preparation, UnaryOperator<CommandSpec> describe) {
-            return add(describe.apply(CommandSpec.of(name, arity, "write")), new Prepared(preparation));
+            return add(describe.apply(CommandSpec.of(name, arity, "write")), new PreparedEntry(preparation));
         }
 
         /**
@@ -336,7 +337,7 @@ public final class CommandTable {
          */
         public Builder takeover(
                 String name, Arity arity, ConnectionHandler handler, UnaryOperator<CommandSpec> describe) {
-            return add(describe.apply(CommandSpec.of(name, arity, "readonly")), new Takeover(handler));
+            return add(describe.apply(CommandSpec.of(name, arity, "readonly")), new TakeoverEntry(handler));
         }
 
         /**
@@ -361,7 +362,7 @@ public final class CommandTable {
          * @return this
          */
         public Builder read(String name, Arity arity, ReadHandler handler, UnaryOperator<CommandSpec> describe) {
-            return add(describe.apply(CommandSpec.of(name, arity, "readonly")), new Read(handler));
+            return add(describe.apply(CommandSpec.of(name, arity, "readonly")), new ReadEntry(handler));
         }
 
         /**
@@ -374,7 +375,7 @@ public final class CommandTable {
          * @return this
          */
         public Builder local(String name, Arity arity, LocalHandler handler, UnaryOperator<CommandSpec> describe) {
-            return add(describe.apply(CommandSpec.of(name, arity)), new Local(handler));
+            return add(describe.apply(CommandSpec.of(name, arity)), new LocalEntry(handler));
         }
 
         /**
@@ -386,7 +387,7 @@ public final class CommandTable {
             return new CommandTable(rows.build());
         }
 
-        private Builder add(CommandSpec spec, Row row) {
+        private Builder add(CommandSpec spec, TableEntry row) {
             rows.add(spec, row);
             return this;
         }

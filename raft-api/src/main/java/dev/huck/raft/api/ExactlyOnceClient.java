@@ -30,15 +30,15 @@ import org.jspecify.annotations.Nullable;
  * them on a node's threads.
  */
 public final class ExactlyOnceClient implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final long LONGEST_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long FIRST_PAUSE_MILLIS = 5;
-    private static final long LONGEST_PAUSE_MILLIS = 200;
-    private static final Answer NONE = new Answer(new Result.Error("UNKNOWN no reply"), Outcome.UNKNOWN);
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+    private static final long MAX_ATTEMPT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long MIN_BACKOFF_MILLIS = 5;
+    private static final long MAX_BACKOFF_MILLIS = 200;
+    private static final Answer NO_REPLY = new Answer(new Result.Error("UNKNOWN no reply"), Outcome.UNKNOWN);
 
-    private final ReentrantLock turn = new ReentrantLock();
+    private final ReentrantLock sendLock = new ReentrantLock();
     private final Nodes nodes;
-    private final Duration patience;
+    private final Duration timeout;
     private @Nullable Client client;
     private Optional<String> leader = Optional.empty();
     private long session;
@@ -46,9 +46,9 @@ public final class ExactlyOnceClient implements AutoCloseable {
      * A session to close before a new session is opened, because a command with an unknown outcome may still be pending
      * in it.
      */
-    private long doubtful;
+    private long sessionToClose;
 
-    private long number;
+    private long sequenceNumber;
 
     /** Connects to the nodes of a cluster. */
     @FunctionalInterface
@@ -70,18 +70,18 @@ public final class ExactlyOnceClient implements AutoCloseable {
      * @param nodes connects to the cluster's nodes
      */
     public ExactlyOnceClient(Nodes nodes) {
-        this(nodes, PATIENCE);
+        this(nodes, DEFAULT_TIMEOUT);
     }
 
     /**
      * Creates a client with the given timeout. The session is opened with the first command.
      *
      * @param nodes connects to the cluster's nodes
-     * @param patience how long to retry a command
+     * @param timeout how long to retry a command
      */
-    public ExactlyOnceClient(Nodes nodes, Duration patience) {
+    public ExactlyOnceClient(Nodes nodes, Duration timeout) {
         this.nodes = nodes;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     /**
@@ -102,27 +102,27 @@ public final class ExactlyOnceClient implements AutoCloseable {
      * @return the result
      */
     public Result send(Command command) {
-        turn.lock();
+        sendLock.lock();
         try {
-            return new Sending(System.nanoTime() + patience.toNanos()).send(command);
+            return new RetryLoop(System.nanoTime() + timeout.toNanos()).send(command);
         } finally {
-            turn.unlock();
+            sendLock.unlock();
         }
     }
 
     /** Closes the connection. Also closes the session, if the connected node accepts that within a second. */
     @Override
     public void close() {
-        turn.lock();
+        sendLock.lock();
         try {
             if (session != 0 && client != null) {
-                new Sending(System.nanoTime() + TimeUnit.SECONDS.toNanos(1))
+                new RetryLoop(System.nanoTime() + TimeUnit.SECONDS.toNanos(1))
                         .attempt(Command.of("RAFT", "SESSION", "CLOSE", session));
             }
             session = 0;
             disconnect();
         } finally {
-            turn.unlock();
+            sendLock.unlock();
         }
     }
 
@@ -135,9 +135,9 @@ public final class ExactlyOnceClient implements AutoCloseable {
     }
 
     /** Sends one command and retries it until it is answered or its deadline passes. */
-    private final class Sending {
+    private final class RetryLoop {
         private final long deadline;
-        private long pause = FIRST_PAUSE_MILLIS;
+        private long pause = MIN_BACKOFF_MILLIS;
         private Result.Error refusal =
                 new Result.Error("CLUSTERDOWN no node could be reached; the command was not executed");
         /** Whether an earlier attempt may have been executed. */
@@ -145,7 +145,7 @@ public final class ExactlyOnceClient implements AutoCloseable {
 
         private boolean interrupted;
 
-        Sending(long deadline) {
+        RetryLoop(long deadline) {
             this.deadline = deadline;
         }
 
@@ -159,7 +159,7 @@ public final class ExactlyOnceClient implements AutoCloseable {
                     continue;
                 }
                 if (tagged == null) {
-                    number++;
+                    sequenceNumber++;
                     tagged = tagged(command);
                 }
                 Answer answer = attempt(tagged);
@@ -167,7 +167,7 @@ public final class ExactlyOnceClient implements AutoCloseable {
                     unknown = true;
                 } else if (answer.outcome() == Outcome.ANSWERED) {
                     return answer.result();
-                } else if (isGone(answer)) {
+                } else if (isSessionEnded(answer)) {
                     session = 0;
                     if (unknown) {
                         return unknown("the session has ended");
@@ -177,7 +177,7 @@ public final class ExactlyOnceClient implements AutoCloseable {
             if (!unknown) {
                 return refusal;
             }
-            doubtful = session;
+            sessionToClose = session;
             session = 0;
             return unknown("no reply in time");
         }
@@ -191,9 +191,9 @@ public final class ExactlyOnceClient implements AutoCloseable {
             words[0] = "SESSION";
             words[1] = "DO";
             words[2] = session;
-            words[3] = number;
+            words[3] = sequenceNumber;
             // Acknowledges all lower sequence numbers: those commands have their results or will not be retried.
-            words[4] = number;
+            words[4] = sequenceNumber;
             words[5] = command.typedName();
             for (int i = 0; i < command.count(); i++) {
                 words[6 + i] = command.bytes(i);
@@ -202,16 +202,16 @@ public final class ExactlyOnceClient implements AutoCloseable {
         }
 
         private void open() {
-            if (doubtful != 0) {
-                Answer closed = attempt(Command.of("RAFT", "SESSION", "CLOSE", doubtful));
+            if (sessionToClose != 0) {
+                Answer closed = attempt(Command.of("RAFT", "SESSION", "CLOSE", sessionToClose));
                 if (closed.result() instanceof Result.Int) {
-                    doubtful = 0;
+                    sessionToClose = 0;
                 }
                 return;
             }
             if (attempt(Command.of("RAFT", "SESSION", "OPEN")).result() instanceof Result.Int opened) {
                 session = opened.value();
-                number = 0;
+                sequenceNumber = 0;
             }
         }
 
@@ -232,7 +232,7 @@ public final class ExactlyOnceClient implements AutoCloseable {
                 return new Answer(refusal, Outcome.REFUSED);
             }
             Answer answer = ask(open, command);
-            if (answer.outcome() != Outcome.ANSWERED && !isGone(answer)) {
+            if (answer.outcome() != Outcome.ANSWERED && !isSessionEnded(answer)) {
                 disconnect();
                 boolean refused = answer.outcome() == Outcome.REFUSED;
                 if (!(refused && answer.result() instanceof Result.Error error && redirected(error))) {
@@ -243,15 +243,15 @@ public final class ExactlyOnceClient implements AutoCloseable {
         }
 
         private Answer ask(Client open, Command command) {
-            long left = Math.max(1, Math.min(LONGEST_ATTEMPT_NANOS, deadline - System.nanoTime()));
+            long left = Math.max(1, Math.min(MAX_ATTEMPT_NANOS, deadline - System.nanoTime()));
             try {
                 return open.ask(command).toCompletableFuture().get(left, TimeUnit.NANOSECONDS);
             } catch (TimeoutException | ExecutionException | RuntimeException e) {
-                return NONE;
+                return NO_REPLY;
             } catch (InterruptedException e) {
                 interrupted = true;
                 Thread.currentThread().interrupt();
-                return NONE;
+                return NO_REPLY;
             }
         }
 
@@ -262,7 +262,7 @@ public final class ExactlyOnceClient implements AutoCloseable {
             String address = named ? error.message().substring(error.message().lastIndexOf(' ') + 1) : "";
             // Back off from the second redirect on: nodes may redirect to each other, or to a node that is down.
             leader = address.isEmpty() ? Optional.empty() : Optional.of(address);
-            if (leader.isPresent() && pause == FIRST_PAUSE_MILLIS) {
+            if (leader.isPresent() && pause == MIN_BACKOFF_MILLIS) {
                 pause++;
                 return true;
             }
@@ -276,12 +276,12 @@ public final class ExactlyOnceClient implements AutoCloseable {
                 interrupted = true;
                 Thread.currentThread().interrupt();
             }
-            pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS);
+            pause = Math.min(2 * pause, MAX_BACKOFF_MILLIS);
         }
     }
 
     /** Whether the reply says that the session has ended. */
-    private static boolean isGone(Answer answer) {
+    private static boolean isSessionEnded(Answer answer) {
         return answer.outcome() == Outcome.REFUSED
                 && answer.result() instanceof Result.Error error
                 && error.message().startsWith("NOSESSION ");

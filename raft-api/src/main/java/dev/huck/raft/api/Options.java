@@ -498,9 +498,9 @@ public final class Options {
     /** Builds {@link Options}. */
     public static final class Builder {
         private static final int MAX_ID_LENGTH = 255;
-        private static final int MOST_EXPECTED = 99;
+        private static final int MAX_EXPECTED_NODES = 99;
         /** The maximum length of a DNS label. */
-        private static final int LONGEST_LABEL = 63;
+        private static final int MAX_DISCOVERY_NAME_BYTES = 63;
 
         private Path directory = Path.of("data");
         private String address = "127.0.0.1:7481";
@@ -1014,8 +1014,8 @@ public final class Options {
                     restore == null || (join == null && !learner && discover == null),
                     "restore creates a new cluster, so it can't be combined with join, discover or learner");
             check(
-                    expect == 0 || (expect >= 2 && expect <= MOST_EXPECTED),
-                    "expect must be 2 to " + MOST_EXPECTED + ": a cluster of one node is created without it");
+                    expect == 0 || (expect >= 2 && expect <= MAX_EXPECTED_NODES),
+                    "expect must be 2 to " + MAX_EXPECTED_NODES + ": a cluster of one node is created without it");
             check(
                     expect == 0 || join != null || discover != null,
                     "expect needs join or discover as well, to find the other nodes");
@@ -1024,8 +1024,9 @@ public final class Options {
                     "a learner does not help to form a cluster, so expect can't be combined with learner");
             check(
                     discover == null
-                            || (isName(discover) && discover.getBytes(StandardCharsets.UTF_8).length <= LONGEST_LABEL),
-                    "discover must be a name of 1 to " + LONGEST_LABEL + " bytes without white space");
+                            || (isName(discover)
+                                    && discover.getBytes(StandardCharsets.UTF_8).length <= MAX_DISCOVERY_NAME_BYTES),
+                    "discover must be a name of 1 to " + MAX_DISCOVERY_NAME_BYTES + " bytes without white space");
             check(!leaderPatience.isNegative(), "leaderPatience must not be negative");
             check(
                     (tlsCert == null) == (tlsKey == null),

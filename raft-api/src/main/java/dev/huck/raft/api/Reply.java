@@ -73,7 +73,7 @@ public interface Reply {
      * @param value the value
      */
     default void value(@Nullable Object value) {
-        Values.write(value, this);
+        ReplyValueWriter.write(value, this);
     }
 
     /** Writes null; a null bulk string in RESP2. */

@@ -64,12 +64,12 @@ class CommandRegistryTest {
         "command, command",
         "command count, count",
     })
-    void aCommandOrItsSubcommandIsFound(String typed, String handler) {
+    void registryFindsCommandsAndSubcommands(String typed, String handler) {
         assertEquals(handler, registry.find(command(typed)));
     }
 
     @Test
-    void whatIsNotThereIsForOthers() {
+    void registryReturnsNullForAnUnknownCommand() {
         assertNull(registry.find(command("get a")));
         assertNull(registry.find(command("client|setname a")), "a full name is not what clients send");
         assertNull(registry.spec(command("get a")));
@@ -88,13 +88,13 @@ class CommandRegistryTest {
         "command nope, ERR unknown subcommand 'nope'. Try COMMAND HELP.",
         "client setname x, ERR value is not an integer or out of range",
     })
-    void mistakesAreRefusedInRedissWords(String typed, String message) {
+    void invalidCommandsAreRejectedWithRedisErrorMessages(String typed, String message) {
         CommandException refused = assertThrows(CommandException.class, () -> registry.find(command(typed)));
         assertEquals(message, refused.getMessage());
     }
 
     @Test
-    void helpIsMadeFromTheDescriptions() {
+    void helpIsGeneratedFromTheCommandDescriptions() {
         assertEquals(
                 """
                 7
@@ -121,7 +121,7 @@ class CommandRegistryTest {
     }
 
     @Test
-    void groupsAndCategoriesOfRightsComeFromTheHeadingAndTheFlags() {
+    void aclCategoriesComeFromTheGroupAndTheFlags() {
         CommandSpec kill = registry.spec(command("client kill x"));
         assertEquals("connection", kill.group());
         assertEquals(Set.of("@admin", "@connection", "@dangerous", "@slow"), kill.allCategories());
@@ -134,7 +134,7 @@ class CommandRegistryTest {
     }
 
     @Test
-    void aSubcommandNeedsItsCommandAndIsDeclaredOnce() {
+    void subcommandNeedsItsParentAndCanBeDeclaredOnlyOnce() {
         CommandRegistry.Builder<String> builder = CommandRegistry.builder(reply -> "");
         CommandSpec get = CommandSpec.of("config|get", Arity.arity(2));
         assertThrows(IllegalArgumentException.class, () -> builder.add(get, ""));

@@ -47,7 +47,7 @@ class CommandTableTest {
             .build();
 
     @Test
-    void aCommandGoesToItsRow() {
+    void tableDispatchesEachCommandToTheMatchingApplierMethod() {
         table.dispatch(applier, Command.of("PUT", "a", "b"));
         table.dispatch(applier, Command.of("get", "a"));
         table.dispatch(applier, Command.of("about"));
@@ -55,7 +55,7 @@ class CommandTableTest {
     }
 
     @Test
-    void aWrongNumberOfArgumentsIsRefusedInRedissWords() {
+    void wrongNumberOfArgumentsGivesTheRedisErrorMessage() {
         CommandException refused =
                 assertThrows(CommandException.class, () -> table.dispatch(applier, Command.of("PUT", "a")));
         assertEquals("ERR wrong number of arguments for 'put' command", refused.getMessage());
@@ -63,14 +63,14 @@ class CommandTableTest {
     }
 
     @Test
-    void anUnknownCommandIsRefusedInRedissWords() {
+    void unknownCommandGivesTheRedisErrorMessage() {
         CommandException refused =
                 assertThrows(CommandException.class, () -> table.dispatch(applier, Command.of("Nope", "a", "b")));
         assertEquals("ERR unknown command 'Nope', with args beginning with: 'a' 'b' ", refused.getMessage());
     }
 
     @Test
-    void anUnknownCommandsArgumentsAreShownUpToRedissLimitWhateverTheNamesLength() {
+    void unknownCommandErrorTruncatesNameAndArgumentsAsRedisDoes() {
         String[] words = new String[50];
         Arrays.setAll(words, i -> "arg" + i);
         assertEquals(
@@ -82,7 +82,7 @@ class CommandTableTest {
     }
 
     @Test
-    void aCharacterThatIsCutThroughIsLeftOutOfTheError() {
+    void errorMessageOmitsACharacterSplitByTruncation() {
         assertEquals(
                 "ERR unknown command 'x', with args beginning with: 'a" + "\u00e4".repeat(63) + "' ",
                 CommandException.unknown(Command.of("x", "a" + "\u00e4".repeat(100), "b"))
@@ -90,7 +90,7 @@ class CommandTableTest {
     }
 
     @Test
-    void aNameCanBeDeclaredOnlyOnce() {
+    void commandNameCanBeDeclaredOnlyOnce() {
         CommandTable.Builder builder =
                 CommandTable.builder().read("a", Arity.arity(0), (context, command, reply) -> {});
         assertThrows(
@@ -99,7 +99,7 @@ class CommandTableTest {
     }
 
     @Test
-    void arityIsSaidAsRedisSaysIt() {
+    void arityIsReportedInRedisFormat() {
         assertEquals(2, Arity.arity(1).redis());
         assertEquals(-2, Arity.atLeast(1).redis());
         assertEquals(-1, Arity.arity(0, 1).redis());

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class CommandTest {
 
     @Test
-    void argumentThatWasNotSentIsMissedInRedissWords() {
+    void readingAMissingArgumentGivesTheRedisArityError() {
         Command command = Command.of("Move", "a");
         assertEquals("a", command.string(0));
         for (Consumer<Command> access : List.<Consumer<Command>>of(
@@ -34,14 +34,14 @@ class CommandTest {
     }
 
     @Test
-    void theNameIsLowerCaseAndKeptAsTyped() {
+    void commandKeepsBothLowerCaseAndTypedName() {
         Command command = Command.of("GeT", "key");
         assertEquals("get", command.name());
         assertEquals("GeT", command.typedName());
     }
 
     @Test
-    void argumentsAreBytesWhateverTheyHold() {
+    void argumentsAreBinarySafe() {
         byte[] binary = {0, -1, '\r', '\n'};
         Command command = Command.of("set", "ключ", binary, 7);
         assertEquals(3, command.count());
@@ -52,14 +52,14 @@ class CommandTest {
     }
 
     @Test
-    void aWordIsRecognisedInAnyCase() {
+    void argumentComparisonIgnoresCase() {
         Command command = Command.of("set", "k", "Nx");
         assertTrue(command.is(1, "NX"));
         assertFalse(command.is(0, "NX"));
     }
 
     @Test
-    void integersAreAsStrictAsRedis() {
+    void integerParsingIsAsStrictAsRedis() {
         for (String good : List.of("0", "-1", "9223372036854775807", "-9223372036854775808")) {
             assertEquals(Long.parseLong(good), Command.of("x", good).integer(0));
         }
@@ -83,7 +83,7 @@ class CommandTest {
     }
 
     @Test
-    void whatIsEncodedIsDecoded() {
+    void encodedCommandDecodesToTheSameCommand() {
         SplittableRandom random = new SplittableRandom(7);
         for (int round = 0; round < 1000; round++) {
             Object[] arguments = new Object[random.nextInt(5)];
@@ -105,7 +105,7 @@ class CommandTest {
     }
 
     @Test
-    void damagedBytesAreRefusedWithoutSpendingMemoryOnWhatTheyDeclare() {
+    void decodingRejectsDamagedBytesWithoutAllocatingTheDeclaredSize() {
         Command command = Command.of("set", "key", "value");
         ByteBuffer out = ByteBuffer.allocate(command.encodedLength());
         command.encode(out);
@@ -119,7 +119,7 @@ class CommandTest {
     }
 
     @Test
-    void itsTextShowsNoArguments() {
+    void toStringHidesArgumentValues() {
         assertEquals("AUTH with 1 arguments", Command.of("auth", "secret").toString());
     }
 }

@@ -23,7 +23,7 @@ class ExactlyOnceClientTest {
     /**
      * A scripted connection: each command gets the next prepared answer, and a nil answer simulates a lost connection.
      */
-    private final class Scripted implements Client {
+    private final class ScriptedClient implements Client {
         @Override
         public CompletionStage<Result> send(Command command) {
             StringBuilder text = new StringBuilder(command.name());
@@ -54,13 +54,13 @@ class ExactlyOnceClientTest {
         public void close() {}
     }
 
-    private ExactlyOnceClient client(Duration patience) {
+    private ExactlyOnceClient client(Duration timeout) {
         return new ExactlyOnceClient(
                 leader -> {
                     connected.add(leader);
-                    return new Scripted();
+                    return new ScriptedClient();
                 },
-                patience);
+                timeout);
     }
 
     private void script(Result... all) {
@@ -74,7 +74,7 @@ class ExactlyOnceClientTest {
     private static final Result LOST = new Result.Nil();
 
     @Test
-    void commandIsRepeatedUnderItsNumberUntilItHasAnAnswer() {
+    void commandIsRetriedWithTheSameSequenceNumberUntilAnswered() {
         script(new Result.Int(7), LOST, error("UNKNOWN what"), error("BUSY no"), new Result.Int(1), new Result.Int(2));
         ExactlyOnceClient client = client(Duration.ofSeconds(30));
         assertEquals(1, client.send("incr", "k").asLong());
@@ -91,27 +91,27 @@ class ExactlyOnceClientTest {
     }
 
     @Test
-    void namedLeaderIsAsked() {
+    void clientFollowsARedirectToTheLeader() {
         script(error("TRY 10.0.0.2:1"), new Result.Int(7), new Result.Simple("OK"));
         assertEquals("OK", client(Duration.ofSeconds(30)).send("set", "k", 1).asString());
         assertEquals(List.of(Optional.empty(), Optional.of("10.0.0.2:1")), connected);
     }
 
     @Test
-    void machinesOwnErrorIsTheResult() {
+    void stateMachineErrorIsReturnedWithoutRetry() {
         script(new Result.Int(7), error("WRONGTYPE no"));
         assertEquals(error("WRONGTYPE no"), client(Duration.ofSeconds(30)).send("incr", "k"));
     }
 
     @Test
-    void commandOfALostSessionGoesIntoANewOneIfItCannotHaveRun() {
+    void commandMovesToANewSessionIfItsSessionEndedBeforeItCouldRun() {
         script(new Result.Int(7), error("BUSY"), error("NOSESSION 7"), new Result.Int(8), new Result.Int(1));
         assertEquals(1, client(Duration.ofSeconds(30)).send("incr", "k").asLong());
         assertEquals("raft SESSION DO 8 1 1 incr k", sent.get(sent.size() - 1));
     }
 
     @Test
-    void commandOfALostSessionIsUnknownIfItMayHaveRun() {
+    void outcomeIsUnknownIfTheSessionEndedAfterTheCommandMayHaveRun() {
         script(new Result.Int(7), LOST, error("NOSESSION 7"), new Result.Int(8), new Result.Int(5));
         ExactlyOnceClient client = client(Duration.ofSeconds(30));
         assertTrue(((Result.Error) client.send("incr", "k")).message().startsWith("UNKNOWN "));
@@ -119,7 +119,7 @@ class ExactlyOnceClientTest {
     }
 
     @Test
-    void atTheEndOfThePatienceTheResultSaysWhatIsKnown() {
+    void timeoutWithoutAnyConnectionReturnsClusterDown() {
         ExactlyOnceClient nobody = new ExactlyOnceClient(
                 leader -> {
                     throw new IOException("refused");
@@ -129,7 +129,7 @@ class ExactlyOnceClientTest {
     }
 
     @Test
-    void sessionOfAnUnknownOutcomeIsClosedBeforeAnotherIsOpened() {
+    void sessionWithAnUnknownOutcomeIsClosedBeforeANewOneIsOpened() {
         script(new Result.Int(7), LOST, LOST);
         interruptAt = 3;
         ExactlyOnceClient client = client(Duration.ofMinutes(10));

@@ -53,7 +53,7 @@ class KeySpecTest {
         "georadius k 1 2 3 km store d, k d",
         "georadius k 1 2 3 km, k",
     })
-    void keysAreFound(String typed, String keys) {
+    void keySpecsFindTheKeysOfACommand(String typed, String keys) {
         String[] words = typed.split(" ");
         Command command = Command.of(words[0], (Object[]) Arrays.copyOfRange(words, 1, words.length));
         String found = named(words[0]).keySpecs().stream()
@@ -74,7 +74,7 @@ class KeySpecTest {
         "migrate, 3 3 1 true",
         "georadius, 1 1 1 true",
     })
-    void threeNumbersSayWhatOlderClientsUnderstand(String name, String numbers) {
+    void firstLastAndStepAreDerivedFromKeySpecs(String name, String numbers) {
         CommandSpec spec = named(name);
         assertEquals(
                 numbers,
@@ -83,7 +83,7 @@ class KeySpecTest {
     }
 
     @Test
-    void theUseOfKeysFollowsFromTheCommandUnlessItIsSaid() {
+    void keyAccessFlagsDefaultFromTheCommandFlags() {
         assertEquals(
                 KeySpec.at(1).access("RO", "access"),
                 CommandSpec.of("get", Arity.arity(1), "readonly")

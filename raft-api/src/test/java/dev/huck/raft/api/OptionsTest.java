@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class OptionsTest {
 
     @Test
-    void theDefaultsAreSafeForAStranger() {
+    void defaultsAreDurableLinearizableAndLoopbackOnly() {
         Options options = Options.builder().build();
         assertEquals(Durability.HIGH, options.durability());
         assertEquals(Consistency.HIGH, options.consistency());
@@ -21,7 +21,7 @@ class OptionsTest {
     }
 
     @Test
-    void aBuilderTakesOverEveryOption() {
+    void toBuilderCopiesTheOptions() {
         Options options =
                 Options.builder().directory(Path.of("x")).id("n").insecure(true).build();
         Options same = options.toBuilder().build();
@@ -31,7 +31,7 @@ class OptionsTest {
     }
 
     @Test
-    void boundsOfSessionsAreTakenOverAndChecked() {
+    void sessionLimitsAreCopiedAndValidated() {
         Options options = Options.builder()
                 .sessionExpiry(Duration.ofMinutes(1))
                 .maxSessions(2)
@@ -56,7 +56,7 @@ class OptionsTest {
     }
 
     @Test
-    void contradictionsAreRefused() {
+    void contradictoryOptionsAreRejected() {
         assertThrows(HuckException.StartFailed.class, () -> Options.builder()
                 .electionTimeoutMin(Duration.ofMillis(200))
                 .build());
@@ -67,7 +67,7 @@ class OptionsTest {
     }
 
     @Test
-    void aMissingProviderIsNamed() {
+    void errorNamesTheMissingProvider() {
         HuckException refused = assertThrows(
                 HuckException.StartFailed.class, () -> Providers.choose(Engine.class, Engine::name, "nope"));
         assertTrue(String.valueOf(refused.getMessage()).contains("no Engine 'nope'"), refused.getMessage());

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
-import dev.huck.matrix.Run.Phase;
-import dev.huck.matrix.Run.Seen;
+import dev.huck.matrix.ClientWorkload.FailoverPhase;
+import dev.huck.matrix.ClientWorkload.PhaseStats;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,18 +31,18 @@ class ClientMatrixIT {
     Path folder;
 
     /** The number of new terms in each phase: normally one, but more on a busy host. */
-    private long transfers;
+    private long termsDuringTransfer;
 
-    private long deaths;
+    private long termsAfterKill;
     private final StringBuilder table = new StringBuilder();
     private final List<Executable> expectations = new ArrayList<>();
 
     @ParameterizedTest
     @MethodSource("dev.huck.matrix.ClusterVariant#chosen")
     @Timeout(240)
-    void clientsGoOnWhenTheLeaderChanges(Variant variant) throws Exception {
-        SecureCluster secure = variant.isSecure() ? new SecureCluster(folder) : null;
-        List<Run> runs = new ArrayList<>();
+    void clientsKeepWorkingWhenTheLeaderChanges(ClusterVariant variant) throws Exception {
+        SecureClusterFixture secure = variant.isSecure() ? new SecureClusterFixture(folder) : null;
+        List<ClientWorkload> runs = new ArrayList<>();
         try (ClusterProcesses cluster = secure != null ? secure.cluster(List.of()) : cluster(variant)) {
             cluster.grow(3);
             if (secure != null) {
@@ -55,50 +55,51 @@ class ClientMatrixIT {
             List<String> firstFirst = List.of(first.address(), third.address(), second.address());
 
             List<String> skipped = new ArrayList<>();
-            for (Row row : Row.all(variant, secure == null ? null : secure.login)) {
-                if (!variant.suits(row) || !row.client().matches(CLIENTS)) {
+            for (ClientTestCase row : ClientTestCase.all(variant, secure == null ? null : secure.login)) {
+                if (!variant.appliesTo(row) || !row.client().matches(CLIENTS)) {
                     continue;
                 }
-                String why = row.missing(third);
+                String why = row.skipReason(third);
                 if (why.isEmpty()) {
-                    List<String> nodes = row.mode() == Mode.LEADER ? firstFirst : thirdFirst;
-                    runs.add(new Run(row, row.mode() == Mode.PLAIN ? nodes.subList(0, 1) : nodes));
+                    List<String> nodes = row.mode() == ClientConnectionMode.LEADER ? firstFirst : thirdFirst;
+                    runs.add(new ClientWorkload(
+                            row, row.mode() == ClientConnectionMode.PLAIN ? nodes.subList(0, 1) : nodes));
                 } else {
                     skipped.add("SKIPPED " + row.client() + ", " + row.mode() + ": " + why);
                 }
             }
-            awaitQuiet(cluster, first, runs);
+            awaitStableLeader(cluster, first, runs);
 
             long before = term(first);
-            runs.forEach(run -> run.enter(Phase.HAND_OVER));
-            handOver(cluster, second);
+            runs.forEach(run -> run.enter(FailoverPhase.HAND_OVER));
+            transferLeadership(cluster, second);
             awaitAll(runs, 20);
             long between = term(third);
 
-            runs.forEach(run -> run.enter(Phase.KILL));
+            runs.forEach(run -> run.enter(FailoverPhase.KILL));
             second.kill();
             awaitAll(runs, 20);
-            transfers = between - before;
-            deaths = term(third) - between;
+            termsDuringTransfer = between - before;
+            termsAfterKill = term(third) - between;
 
-            for (Run run : runs) {
+            for (ClientWorkload run : runs) {
                 run.close();
             }
             report(variant, runs, cluster.awaitLeader());
             skipped.forEach(line -> table.append(line).append('\n'));
         } finally {
-            for (Run run : runs) {
+            for (ClientWorkload run : runs) {
                 run.close();
             }
             System.out.print(table);
-            String end = variant == Variant.FORWARD ? "" : "-" + variant;
+            String end = variant == ClusterVariant.FORWARD ? "" : "-" + variant;
             Files.writeString(Path.of("target", "client-matrix" + end + ".txt"), table);
         }
         assertAll(expectations);
     }
 
-    private ClusterProcesses cluster(Variant variant) {
-        return variant == Variant.RATIS
+    private ClusterProcesses cluster(ClusterVariant variant) {
+        return variant == ClusterVariant.RATIS
                 ? RatisNodes.cluster(folder)
                 : new ClusterProcesses(folder, "--redirect", variant.toString());
     }
@@ -107,7 +108,8 @@ class ClientMatrixIT {
      * Waits until all clients have made progress while the first node stayed leader; a busy host can cause spurious
      * elections.
      */
-    private static void awaitQuiet(ClusterProcesses cluster, NodeProcess first, List<Run> runs) throws Exception {
+    private static void awaitStableLeader(ClusterProcesses cluster, NodeProcess first, List<ClientWorkload> runs)
+            throws Exception {
         long term = -1;
         while (term != term(first)) {
             NodeProcess leader = cluster.awaitLeader();
@@ -116,13 +118,13 @@ class ClientMatrixIT {
                 continue;
             }
             term = term(first);
-            runs.forEach(run -> run.enter(Phase.CONNECT));
+            runs.forEach(run -> run.enter(FailoverPhase.CONNECT));
             awaitAll(runs, 5);
         }
     }
 
     /** Transfers leadership with retries, because on a busy host a transfer may be refused or time out. */
-    private static void handOver(ClusterProcesses cluster, NodeProcess to) throws Exception {
+    private static void transferLeadership(ClusterProcesses cluster, NodeProcess to) throws Exception {
         ClusterProcesses.await("the transfer to " + to.address(), () -> {
             Object reply = cluster.awaitLeader().ask("RAFT", "TRANSFER", to.address());
             return "OK".equals(reply) && cluster.awaitLeader() == to ? to : null;
@@ -134,9 +136,9 @@ class ClientMatrixIT {
     }
 
     /** Waits until each client has pushed the given number of times, for at most 30 seconds. */
-    private static void awaitAll(List<Run> runs, int count) throws InterruptedException {
+    private static void awaitAll(List<ClientWorkload> runs, int count) throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        for (Run run : runs) {
+        for (ClientWorkload run : runs) {
             run.awaitDone(run.row.client().endsWith("--stat") ? 1 : count, end);
         }
     }
@@ -145,28 +147,27 @@ class ClientMatrixIT {
      * Whether even the client with the shortest write gap saw a long outage. A single hanging client therefore does not
      * relax the limits.
      */
-    private static boolean isLongOutage(List<Run> runs, Phase phase) {
+    private static boolean isLongOutage(List<ClientWorkload> runs, FailoverPhase phase) {
         return runs.stream()
                 .flatMap(run -> run.writeGap(phase).stream())
-                .allMatch(gap -> gap.compareTo(Limits.LONG_OUTAGE) > 0);
+                .allMatch(gap -> gap.compareTo(ClientErrorLimits.LONG_OUTAGE) > 0);
     }
 
-    private void report(Variant variant, List<Run> runs, NodeProcess leader) throws Exception {
-        boolean isSlowHandOver = isLongOutage(runs, Phase.HAND_OVER);
-        boolean isSlowElection = isLongOutage(runs, Phase.KILL);
+    private void report(ClusterVariant variant, List<ClientWorkload> runs, NodeProcess leader) throws Exception {
+        boolean isSlowHandOver = isLongOutage(runs, FailoverPhase.HAND_OVER);
+        boolean isSlowElection = isLongOutage(runs, FailoverPhase.KILL);
         String format = "%-22s %-9s %8s | %6s %6s | %6s %6s | %4s %5s | %s%n";
         table.append(String.format(format, "", "", "warnings", "hand-", "", "killed", "", "", "done", ""));
         table.append(String.format(
                 format, "client", "mode", "", "over", "gap ms", "leader", "gap ms", "lost", "twice", "  targets"));
-        for (Run run : runs) {
-            Seen connect = run.seen(Phase.CONNECT);
-            Seen handOver = run.seen(Phase.HAND_OVER);
-            Seen kill = run.seen(Phase.KILL);
+        for (ClientWorkload run : runs) {
+            PhaseStats connect = run.stats(FailoverPhase.CONNECT);
+            PhaseStats handOver = run.stats(FailoverPhase.HAND_OVER);
+            PhaseStats kill = run.stats(FailoverPhase.KILL);
             List<?> list = (List<?>) leader.ask("LRANGE", run.key, 0, -1);
-            int lost = run.lost(list);
-            int twice = Run.doneTwice(list);
-            int warnings =
-                    connect.errors.size() + (int) run.complaints().lines().count();
+            int lost = run.countLost(list);
+            int twice = ClientWorkload.countDuplicates(list);
+            int warnings = connect.errors.size() + (int) run.warnings().lines().count();
             table.append(String.format(
                     format,
                     run.row.client(),
@@ -178,32 +179,33 @@ class ClientMatrixIT {
                     kill.gap(),
                     lost,
                     twice,
-                    Targets.verdict(run, variant, warnings, lost)));
+                    FailoverGoals.verdict(run, variant, warnings, lost)));
             String name = run.row.client() + ", " + run.row.mode() + ": ";
-            System.out.println(name + connect.errors + run.complaints() + handOver.errors + kill.errors);
-            expectations.add(() -> assertEquals("", run.complaints(), name + "warnings"));
+            System.out.println(name + connect.errors + run.warnings() + handOver.errors + kill.errors);
+            expectations.add(() -> assertEquals("", run.warnings(), name + "warnings"));
             expectations.add(() -> assertEquals(List.of(), connect.errors, name + "errors before anything happened"));
             expectations.add(() -> assertEquals(0, lost, name + "lost"));
-            Limits atHandOver = Limits.of(run.row, variant, isSlowHandOver);
-            Limits atKill = Limits.of(run.row, variant, isSlowElection);
-            boolean isOnce = atHandOver.isOnce() && atKill.isOnce();
+            ClientErrorLimits atHandOver = ClientErrorLimits.of(run.row, variant, isSlowHandOver);
+            ClientErrorLimits atKill = ClientErrorLimits.of(run.row, variant, isSlowElection);
+            boolean isOnce = atHandOver.forbidsDuplicates() && atKill.forbidsDuplicates();
             expectations.add(() -> assertTrue(twice == 0 || !isOnce, name + twice + " done twice"));
             // Each additional election during the transfer may cause as many errors as a leader crash.
-            long most = atHandOver.handOverErrors() + atHandOver.killErrors() * (transfers - 1);
-            String elections = " in " + transfers + " and " + deaths + " elections";
+            long maxTransferErrors = atHandOver.transferErrors() + atHandOver.killErrors() * (termsDuringTransfer - 1);
+            String elections = " in " + termsDuringTransfer + " and " + termsAfterKill + " elections";
             expectations.add(() -> assertTrue(
-                    handOver.errors.size() <= most && kill.errors.size() <= atKill.killErrors() * deaths,
+                    handOver.errors.size() <= maxTransferErrors
+                            && kill.errors.size() <= atKill.killErrors() * termsAfterKill,
                     name + handOver.errors + kill.errors + elections));
             expectations.add(() -> assertTrue(kill.done > 0, name + "no success after the kill" + elections));
         }
-        table.append(Targets.TEXT);
+        table.append(FailoverGoals.TEXT);
         if (isSlowHandOver || isSlowElection) {
             table.append("A change of leader took so long that clients were allowed to time out.\n");
         }
-        if (transfers != 1 || deaths != 1) {
+        if (termsDuringTransfer != 1 || termsAfterKill != 1) {
             table.append(String.format(
                     "The machine was busy: %d terms at the hand-over and %d at the kill, where one is needed.%n",
-                    transfers, deaths));
+                    termsDuringTransfer, termsAfterKill));
         }
     }
 }

@@ -50,7 +50,7 @@ class HuckClientIT {
     }
 
     @Test
-    void theProgramOfTheReadmeRuns() throws Exception {
+    void exampleProgramInTheClientReadmeRuns() throws Exception {
         String source = Files.readString(Path.of("src/test/java/dev/huck/matrix/Greeting.java"))
                 .replaceFirst("package .*\\s+", "")
                 .replaceFirst("/\\*\\*.*\\s+", "");
@@ -70,7 +70,7 @@ class HuckClientIT {
     }
 
     @Test
-    void commandsOfATransactionAreDoneTogetherOrNotAtAll() {
+    void transactionRunsAllItsCommandsOrNone() {
         try (HuckClient client = connect()) {
             client.call("SET", "text", "a");
             Answer done = client.transaction(
@@ -93,7 +93,7 @@ class HuckClientIT {
 
     @Test
     @Tag("long")
-    void aLeaderThatStandsStillIsLeft() throws Exception {
+    void clientSwitchesToTheNewLeaderWhenTheOldLeaderIsPaused() throws Exception {
         NodeProcess leader = cluster.awaitLeader();
         try (HuckClient client = connect();
                 ExactlyOnceClient session = client.exactlyOnce()) {

@@ -38,14 +38,14 @@ class LostReplyIT {
         cluster.close();
     }
 
-    static List<LostReply> clients() {
-        return LostReply.all();
+    static List<LostReplyCase> clients() {
+        return LostReplyCase.all();
     }
 
     @ParameterizedTest
     @MethodSource("clients")
-    void aWriteIsRepeatedOnlyWhereTheManualSaysSo(LostReply client) throws Exception {
-        String why = client.row().missing(node);
+    void clientRetriesWriteAfterLostReplyOnlyWhereDocumented(LostReplyCase client) throws Exception {
+        String why = client.row().skipReason(node);
         if (!why.isEmpty()) {
             System.out.println("SKIPPED " + client + ": " + why);
             Assumptions.abort(why);

@@ -8,8 +8,8 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
+import dev.huck.harness.RepositoryPaths;
 import dev.huck.raft.testkit.cluster.Ports;
-import dev.huck.harness.Home;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 class PrometheusIT {
-    private static final Path OPS = Home.resolve("deploy");
+    private static final Path DEPLOY = RepositoryPaths.resolve("deploy");
     private static final Set<String> OUTAGES =
             Set.of("HuckNodeDown", "HuckMemberSilent", "HuckNoLeader", "HuckNotReady");
 
@@ -45,7 +45,7 @@ class PrometheusIT {
 
     @Test
     void everyPanelOfTheDashboardHasDataAndAlertsFireWhenNodesDie() throws Exception {
-        Assumptions.assumeTrue(Row.exists("prometheus"), "prometheus is not on the path");
+        Assumptions.assumeTrue(ClientTestCase.isOnPath("prometheus"), "prometheus is not on the path");
         try (ClusterProcesses cluster = new ClusterProcesses(folder)) {
             Process prometheus = start(cluster.grow(3).nodes());
             try {
@@ -69,7 +69,7 @@ class PrometheusIT {
     }
 
     private Process start(List<NodeProcess> nodes) throws IOException {
-        String config = Files.readString(OPS.resolve("prometheus/prometheus.yml"));
+        String config = Files.readString(DEPLOY.resolve("prometheus/prometheus.yml"));
         for (int i = 0; i < nodes.size(); i++) {
             config = config.replace("127.0.0.1:" + (7481 + i), nodes.get(i).address());
         }
@@ -79,7 +79,7 @@ class PrometheusIT {
                 "global: {scrape_interval: 1s, evaluation_interval: 500ms}\n" + config);
         Files.writeString(
                 folder.resolve("alerts.yml"),
-                Files.readString(OPS.resolve("prometheus/alerts.yml")).replaceAll("for: \\d+m", "for: 0s"));
+                Files.readString(DEPLOY.resolve("prometheus/alerts.yml")).replaceAll("for: \\d+m", "for: 0s"));
         return new ProcessBuilder(
                         "prometheus",
                         "--config.file=prometheus.yml",
@@ -94,7 +94,7 @@ class PrometheusIT {
     /** Waits until each dashboard query, with Grafana's variables filled in, returns a number while a client writes. */
     private void awaitPanels(NodeProcess node) throws Exception {
         List<String> queries = Pattern.compile("\"expr\": (\".*\")")
-                .matcher(Files.readString(OPS.resolve("grafana/dashboard.json")))
+                .matcher(Files.readString(DEPLOY.resolve("grafana/dashboard.json")))
                 .results()
                 .map(match -> JsonParser.parseString(match.group(1)).getAsString())
                 .map(query -> query.replace("$job", "huck").replace("$__rate_interval", "1m"))

@@ -1,24 +1,23 @@
 package dev.huck.matrix;
 
 import dev.huck.harness.ClusterProcesses;
-import dev.huck.harness.ClusterProcesses.Place;
+import dev.huck.harness.ClusterProcesses.NodeLocation;
+import dev.huck.harness.RepositoryPaths;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import dev.huck.harness.Home;
 import java.nio.file.Path;
 import java.util.List;
 
 /** Starts nodes of the Redis clone with the Apache Ratis engine, as docs/reference/ratis.md describes. */
 public final class RatisNodes {
-    private static final Path JARS =
-            Home.resolve("modules/engine-ratis/target/app/lib");
+    private static final Path JARS = RepositoryPaths.resolve("modules/engine-ratis/target/app/lib");
     /**
      * Ratis listens this many ports above the node's port, or below it if the higher port would be in the ephemeral
      * range.
      */
-    private static final int APART = 10_000;
+    private static final int RATIS_PORT_OFFSET = 10_000;
 
     private RatisNodes() {}
 
@@ -26,7 +25,7 @@ public final class RatisNodes {
     public static ClusterProcesses cluster(Path folder) {
         return new ClusterProcesses(
                 folder,
-                () -> new Place("127.0.0.1", port(), List.of("env", "HUCK_JARS=" + JARS)),
+                () -> new NodeLocation("127.0.0.1", port(), List.of("env", "HUCK_JARS=" + JARS)),
                 "--engine",
                 "ratis",
                 "--join-timeout",
@@ -36,7 +35,7 @@ public final class RatisNodes {
     private static int port() {
         while (true) {
             int port = Ports.free();
-            if (isFree(port + APART < 32_768 ? port + APART : port - APART)) {
+            if (isFree(port + RATIS_PORT_OFFSET < 32_768 ? port + RATIS_PORT_OFFSET : port - RATIS_PORT_OFFSET)) {
                 return port;
             }
         }

@@ -18,17 +18,17 @@ public final class Await {
     private Await() {}
 
     /** Waits until a condition is true; see {@link #value}. */
-    public static void until(String what, Callable<Boolean> condition) throws Exception {
-        value(what, () -> condition.call() ? what : null);
+    public static void until(String description, Callable<Boolean> condition) throws Exception {
+        value(description, () -> condition.call() ? description : null);
     }
 
     /**
      * Polls until {@code poll} returns a non-null value. An exception ends the wait; a timeout throws an
      * {@link AssertionError}.
      *
-     * @param what describes the awaited value in the timeout message
+     * @param description describes the awaited value in the timeout message
      */
-    public static <T> T value(String what, Callable<@Nullable T> poll) throws Exception {
+    public static <T> T value(String description, Callable<@Nullable T> poll) throws Exception {
         long begin = System.nanoTime();
         while (true) {
             T found = poll.call();
@@ -36,7 +36,7 @@ public final class Await {
                 return found;
             }
             if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
-                throw new AssertionError("timed out after " + TIMEOUT.toSeconds() + " s waiting for " + what);
+                throw new AssertionError("timed out after " + TIMEOUT.toSeconds() + " s waiting for " + description);
             }
             Thread.sleep(POLL_MILLIS);
         }
@@ -46,27 +46,27 @@ public final class Await {
     @FunctionalInterface
     public interface Attempt<T> {
         @Nullable
-        T make() throws IOException;
+        T attempt() throws IOException;
     }
 
     /**
      * Retries an attempt, also after an {@link IOException}, until the attempt returns a result.
      *
-     * @param what describes the awaited result in the timeout message
+     * @param description describes the awaited result in the timeout message
      */
-    public static <T> T retrying(String what, Attempt<T> attempt) throws IOException {
-        return retrying(what, RETRY_NANOS, attempt);
+    public static <T> T retrying(String description, Attempt<T> attempt) throws IOException {
+        return retrying(description, RETRY_NANOS, attempt);
     }
 
     /** Retries an attempt at the given interval until the attempt returns a result or the timeout expires. */
-    public static <T> T retrying(String what, long intervalNanos, Attempt<T> attempt) throws IOException {
+    public static <T> T retrying(String description, long intervalNanos, Attempt<T> attempt) throws IOException {
         long begin = System.nanoTime();
         IOException last = null;
         while (System.nanoTime() - begin < TIMEOUT.toNanos()) {
             try {
-                T made = attempt.make();
-                if (made != null) {
-                    return made;
+                T result = attempt.attempt();
+                if (result != null) {
+                    return result;
                 }
             } catch (IOException e) {
                 last = e;
@@ -74,6 +74,6 @@ public final class Await {
             LockSupport.parkNanos(intervalNanos);
         }
         String reason = last == null ? "" : ": " + last.getMessage();
-        throw new IOException("no " + what + " within " + TIMEOUT.toSeconds() + " s" + reason, last);
+        throw new IOException("no " + description + " within " + TIMEOUT.toSeconds() + " s" + reason, last);
     }
 }

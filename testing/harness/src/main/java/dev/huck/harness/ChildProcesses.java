@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Tracks the child processes of a run, and kills them and deletes their files however the JVM exits. */
-public final class ChildProcesses implements Starter, AutoCloseable {
+public final class ChildProcesses implements ProcessStarter, AutoCloseable {
     private final AutoCloseable cleanup;
     private final List<Process> running = new ArrayList<>();
-    private final Thread atExit = new Thread(this::end, "end-children");
+    private final Thread atExit = new Thread(this::kill, "end-children");
     private boolean ended;
 
     /**
@@ -33,15 +33,15 @@ public final class ChildProcesses implements Starter, AutoCloseable {
     }
 
     /** Kills a process and waits until it has ended. */
-    public synchronized void end(Process process) {
+    public synchronized void kill(Process process) {
         process.destroyForcibly();
         process.onExit().join();
         running.remove(process);
     }
 
-    private synchronized void end() {
+    private synchronized void kill() {
         ended = true;
-        List.copyOf(running).forEach(this::end);
+        List.copyOf(running).forEach(this::kill);
         try {
             cleanup.close();
         } catch (Exception e) {
@@ -51,7 +51,7 @@ public final class ChildProcesses implements Starter, AutoCloseable {
 
     @Override
     public void close() {
-        end();
+        kill();
         try {
             Runtime.getRuntime().removeShutdownHook(atExit);
         } catch (IllegalStateException e) {

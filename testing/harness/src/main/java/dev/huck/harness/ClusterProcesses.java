@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** A cluster of node processes on this machine, with methods that wait for a leader, for voters and for replication. */
 public final class ClusterProcesses implements AutoCloseable {
     /** The timeout of every wait; equal to {@link Await#TIMEOUT}. */
-    public static final Duration PATIENCE = Await.TIMEOUT;
+    public static final Duration TIMEOUT = Await.TIMEOUT;
 
     /**
      * Election timeouts so long that a busy machine neither triggers an election nor aborts a leadership transfer or a
@@ -24,13 +24,13 @@ public final class ClusterProcesses implements AutoCloseable {
             List.of("--election-timeout-min", "5s", "--election-timeout-max", "8s");
 
     private final Path folder;
-    private final Places places;
+    private final NodeLocator locator;
     private final List<String> options;
     private final List<NodeProcess> nodes = new CopyOnWriteArrayList<>();
-    private int made;
+    private int createdNodes;
     private String launcher = "clone";
-    private String jvmFlags = NodeProcess.QUICK_JVM;
-    private NodeProcess.Dialer dialer = NodeProcess.Dialer.PLAIN;
+    private String jvmFlags = NodeProcess.FAST_START_JVM_FLAGS;
+    private NodeProcess.ConnectionFactory dialer = NodeProcess.ConnectionFactory.PLAIN;
 
     /**
      * Creates an empty cluster whose nodes will listen on the loopback interface.
@@ -39,13 +39,13 @@ public final class ClusterProcesses implements AutoCloseable {
      * @param options the command-line options of every node
      */
     public ClusterProcesses(Path folder, String... options) {
-        this(folder, () -> new Place("127.0.0.1", Ports.free(), List.of()), options);
+        this(folder, () -> new NodeLocation("127.0.0.1", Ports.free(), List.of()), options);
     }
 
     /** Creates an empty cluster whose nodes get their addresses from the given locator. */
-    public ClusterProcesses(Path folder, Places places, String... options) {
+    public ClusterProcesses(Path folder, NodeLocator locator, String... options) {
         this.folder = folder;
-        this.places = places;
+        this.locator = locator;
         this.options = List.of(options);
     }
 
@@ -53,7 +53,7 @@ public final class ClusterProcesses implements AutoCloseable {
      * Creates an empty cluster for a test that kills no leader: the leader changes only by a transfer, and commands
      * wait for the new leader.
      */
-    public static ClusterProcesses steady(Path folder, String... options) {
+    public static ClusterProcesses withStableLeader(Path folder, String... options) {
         List<String> all = new ArrayList<>(List.of(options));
         all.addAll(LONG_TIMEOUTS);
         all.addAll(List.of("--leader-patience", "15s"));
@@ -65,14 +65,14 @@ public final class ClusterProcesses implements AutoCloseable {
      *
      * @param host the address on which the node listens
      * @param port the port on which the node listens
-     * @param through a command that wraps the launcher, such as {@code ip netns exec}; may be empty
+     * @param commandPrefix a command that wraps the launcher, such as {@code ip netns exec}; may be empty
      */
-    public record Place(String host, int port, List<String> through) {}
+    public record NodeLocation(String host, int port, List<String> commandPrefix) {}
 
     /** Allocates the address of each new node. */
     @FunctionalInterface
-    public interface Places {
-        Place next() throws Exception;
+    public interface NodeLocator {
+        NodeLocation next() throws Exception;
     }
 
     /**
@@ -80,7 +80,7 @@ public final class ClusterProcesses implements AutoCloseable {
      * first node of a new cluster creates the cluster and leads; the other nodes join through the first, in any order.
      */
     public ClusterProcesses grow(int size) throws Exception {
-        return orClose(() -> {
+        return closeOnFailure(() -> {
             List<NodeProcess> added = new ArrayList<>();
             while (nodes.size() < size) {
                 NodeProcess node = prepareJoining();
@@ -107,7 +107,7 @@ public final class ClusterProcesses implements AutoCloseable {
 
     private ClusterProcesses awaitComplete(int size) throws Exception {
         awaitVoters(size);
-        awaitSettled();
+        awaitCommittedConfiguration();
         awaitCaughtUp();
         return this;
     }
@@ -116,7 +116,7 @@ public final class ClusterProcesses implements AutoCloseable {
      * Kills all nodes if the start fails, because {@code try (var cluster = new ClusterProcesses(…).grow(3))} would not
      * close the cluster then.
      */
-    private ClusterProcesses orClose(Callable<ClusterProcesses> start) throws Exception {
+    private ClusterProcesses closeOnFailure(Callable<ClusterProcesses> start) throws Exception {
         try {
             return start.call();
         } catch (Exception | AssertionError e) {
@@ -126,13 +126,13 @@ public final class ClusterProcesses implements AutoCloseable {
     }
 
     /** Starts one more node, which joins through the first live node. Does not wait until the new node is a voter. */
-    public NodeProcess add(String... more) throws Exception {
-        return prepareJoining(more).start();
+    public NodeProcess add(String... extraOptions) throws Exception {
+        return prepareJoining(extraOptions).start();
     }
 
-    private NodeProcess prepareJoining(String... more) throws Exception {
+    private NodeProcess prepareJoining(String... extraOptions) throws Exception {
         List<String> all = new ArrayList<>(options);
-        all.addAll(List.of(more));
+        all.addAll(List.of(extraOptions));
         List<NodeProcess> alive = alive();
         if (!alive.isEmpty() && !all.contains("--discover")) {
             all.addAll(List.of("-j", alive.get(0).address()));
@@ -142,9 +142,12 @@ public final class ClusterProcesses implements AutoCloseable {
 
     /** Adds a node with exactly the given options, without starting its process. */
     public NodeProcess prepare(List<String> all) throws Exception {
-        Place place = places.next();
-        NodeProcess node = new NodeProcess(folder.resolve("node" + ++made), place.host(), place.port(), all);
-        nodes.add(node.launcher(launcher).through(place.through()).jvm(jvmFlags).askedBy(dialer));
+        NodeLocation place = locator.next();
+        NodeProcess node = new NodeProcess(folder.resolve("node" + ++createdNodes), place.host(), place.port(), all);
+        nodes.add(node.launcher(launcher)
+                .wrapWith(place.commandPrefix())
+                .jvm(jvmFlags)
+                .connectWith(dialer));
         return node;
     }
 
@@ -160,7 +163,7 @@ public final class ClusterProcesses implements AutoCloseable {
     }
 
     /** Sets how the test connects to nodes that are added later. */
-    public ClusterProcesses askedBy(NodeProcess.Dialer other) {
+    public ClusterProcesses connectWith(NodeProcess.ConnectionFactory other) {
         dialer = other;
         return this;
     }
@@ -231,7 +234,7 @@ public final class ClusterProcesses implements AutoCloseable {
      * Waits until the last membership change is committed. A new voter is counted before the commit, but until then
      * further changes are refused, and the old voters still need a quorum of their own.
      */
-    public void awaitSettled() throws Exception {
+    public void awaitCommittedConfiguration() throws Exception {
         await("a settled configuration", () -> {
             return awaitLeader().ask("RAFT", "CONFIG") instanceof List<?> config
                             && config.get(config.indexOf("state") + 1).equals("settled")

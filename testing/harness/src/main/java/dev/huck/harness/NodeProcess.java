@@ -22,8 +22,9 @@ public final class NodeProcess implements AutoCloseable {
      * The launcher's JVM flags, plus a restriction to the C1 compiler: most test nodes live for seconds, and JIT
      * compilation is half of their CPU time.
      */
-    public static final String QUICK_JVM = "-XX:+UseSerialGC -Xms16m -XX:-UsePerfData -XX:TieredStopAtLevel=1"
-            + " -Xlog:disable -Xlog:all=warning:stderr";
+    public static final String FAST_START_JVM_FLAGS =
+            "-XX:+UseSerialGC -Xms16m -XX:-UsePerfData -XX:TieredStopAtLevel=1"
+                    + " -Xlog:disable -Xlog:all=warning:stderr";
 
     private final Path folder;
     private final String host;
@@ -34,19 +35,19 @@ public final class NodeProcess implements AutoCloseable {
     /** The command that replaces the launcher; empty to use the launcher. */
     private List<String> program = List.of();
 
-    private @Nullable Path typedIn;
+    private @Nullable Path workingDirectory;
     private @Nullable String extraJars = System.getenv("HUCK_JARS");
-    private Starter starter = Starter.DIRECT;
-    private @Nullable String jvmFlags = QUICK_JVM;
+    private ProcessStarter starter = ProcessStarter.DIRECT;
+    private @Nullable String jvmFlags = FAST_START_JVM_FLAGS;
     private @Nullable Process process;
-    private Dialer dialer = Dialer.PLAIN;
+    private ConnectionFactory connectionFactory = ConnectionFactory.PLAIN;
 
     /** Opens a test's connection to a node, and logs in if necessary. */
     @FunctionalInterface
-    public interface Dialer {
-        Dialer PLAIN = (host, port) -> new Wire(host, port, 20_000);
+    public interface ConnectionFactory {
+        ConnectionFactory PLAIN = (host, port) -> new RespTestClient(host, port, 20_000);
 
-        Wire dial(String host, int port) throws IOException;
+        RespTestClient connect(String host, int port) throws IOException;
     }
 
     /**
@@ -71,14 +72,14 @@ public final class NodeProcess implements AutoCloseable {
      * Wraps later starts of the node in another program, such as strace, that runs the command following its own
      * arguments.
      */
-    public NodeProcess through(List<String> program) {
+    public NodeProcess wrapWith(List<String> program) {
         prefix = List.copyOf(program);
         return this;
     }
 
     /** Sets how the test connects to this node. */
-    public NodeProcess askedBy(Dialer other) {
-        dialer = other;
+    public NodeProcess connectWith(ConnectionFactory other) {
+        connectionFactory = other;
         return this;
     }
 
@@ -89,22 +90,22 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Makes later starts use this build's launcher again. */
-    public NodeProcess thisBuild() {
+    public NodeProcess useCurrentBuild() {
         return program(List.of());
     }
 
     /** Makes later starts use the named launcher in {@code bin}, such as {@code coordinator}. */
     public NodeProcess launcher(String name) {
         launcher = name;
-        return thisBuild();
+        return useCurrentBuild();
     }
 
     /**
      * Makes later starts run in the given working directory without the added {@code -p} and {@code -d}, so the options
      * must name the port.
      */
-    public NodeProcess asTypedIn(Path directory) {
-        typedIn = directory;
+    public NodeProcess runVerbatimIn(Path directory) {
+        workingDirectory = directory;
         return this;
     }
 
@@ -115,7 +116,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Sets the starter that creates the node's process. */
-    public NodeProcess startedBy(Starter other) {
+    public NodeProcess startedBy(ProcessStarter other) {
         starter = other;
         return this;
     }
@@ -127,13 +128,13 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Makes later starts use the launcher's own JVM flags. */
-    public NodeProcess jvmAsShipped() {
+    public NodeProcess useDefaultJvmFlags() {
         jvmFlags = null;
         return this;
     }
 
     /** Adds an option and its value for later starts. */
-    public NodeProcess with(String option, String value) {
+    public NodeProcess withOption(String option, String value) {
         List<String> changed = new ArrayList<>(options);
         changed.addAll(List.of(option, value));
         options = List.copyOf(changed);
@@ -141,7 +142,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Removes an option and its value for later starts. */
-    public NodeProcess without(String option) {
+    public NodeProcess withoutOption(String option) {
         List<String> changed = new ArrayList<>(options);
         int at = changed.indexOf(option);
         changed.remove(at + 1);
@@ -151,13 +152,13 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Returns a node with the same data directory at another port. This node's process must have exited. */
-    public NodeProcess elsewhere(int otherPort) {
+    public NodeProcess movedToPort(int otherPort) {
         return new NodeProcess(folder, host, otherPort, options).launcher(launcher);
     }
 
     /** Starts the node and waits until it listens. */
-    public NodeProcess start(String... more) throws Exception {
-        launch(more);
+    public NodeProcess start(String... extraOptions) throws Exception {
+        launch(extraOptions);
         awaitListening();
         return this;
     }
@@ -166,11 +167,11 @@ public final class NodeProcess implements AutoCloseable {
     public void awaitListening() throws Exception {
         // The first start on a JVM creates the class archive, for which the launcher allows more than a minute.
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(3 * TIMEOUT_MILLIS);
-        while (!printed().contains("listening on " + address())) {
+        while (!stdout().contains("listening on " + address())) {
             if (!process().isAlive() || System.nanoTime() > deadline) {
                 dumpThreads();
                 kill();
-                throw new AssertionError("node " + port + " does not listen:\n" + printed() + complained());
+                throw new AssertionError("node " + port + " does not listen:\n" + stdout() + stderr());
             }
             Thread.sleep(10);
         }
@@ -180,14 +181,14 @@ public final class NodeProcess implements AutoCloseable {
     private void dumpThreads() throws Exception {
         if (process().isAlive()) {
             signal("QUIT");
-            for (int i = 0; i < 100 && !printed().contains("JNI global refs"); i++) {
+            for (int i = 0; i < 100 && !stdout().contains("JNI global refs"); i++) {
                 Thread.sleep(50);
             }
         }
     }
 
     /** Starts the node with a different read consistency level. */
-    public NodeProcess startAt(String consistency) throws Exception {
+    public NodeProcess startWithConsistency(String consistency) throws Exception {
         List<String> changed = new ArrayList<>(options);
         int at = changed.indexOf("--consistency");
         if (at < 0) {
@@ -200,24 +201,24 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Starts the node without waiting. The data directory is {@code data} unless the options name another. */
-    public void launch(String... more) throws IOException {
+    public void launch(String... extraOptions) throws IOException {
         Files.createDirectories(folder);
         List<String> command = new ArrayList<>(prefix);
-        command.addAll(program.isEmpty() ? List.of(Home.bin(launcher).toString()) : program);
-        if (typedIn == null) {
+        command.addAll(program.isEmpty() ? List.of(RepositoryPaths.bin(launcher).toString()) : program);
+        if (workingDirectory == null) {
             command.addAll(List.of("-p", "" + port));
         }
         if (!host.equals("127.0.0.1")) {
             command.addAll(List.of("-a", host, "--insecure"));
         }
         command.addAll(options);
-        command.addAll(Arrays.asList(more));
-        if (typedIn == null && !command.contains("-d")) {
+        command.addAll(Arrays.asList(extraOptions));
+        if (workingDirectory == null && !command.contains("-d")) {
             command.addAll(List.of("-d", "data"));
         }
         Files.deleteIfExists(folder.resolve("out"));
-        ProcessBuilder builder = Launchers.builder(command)
-                .directory((typedIn == null ? folder : typedIn).toFile())
+        ProcessBuilder builder = LauncherEnvironment.builder(command)
+                .directory((workingDirectory == null ? folder : workingDirectory).toFile())
                 .redirectOutput(folder.resolve("out").toFile())
                 .redirectError(
                         ProcessBuilder.Redirect.appendTo(folder.resolve("err").toFile()));
@@ -236,7 +237,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Kills the node process recorded in the folder, if it still runs because its test was killed. */
-    public static void endLeftOver(Path folder) throws IOException {
+    public static void killOrphan(Path folder) throws IOException {
         Path file = folder.resolve("pid");
         if (Files.exists(file)) {
             String[] left = Files.readString(file).split(" ");
@@ -290,7 +291,7 @@ public final class NodeProcess implements AutoCloseable {
     }
 
     /** Sends SIGKILL if the node still runs, and does not wait for it to exit. */
-    public void killSoon() {
+    public void killWithoutWaiting() {
         process().destroyForcibly();
     }
 
@@ -309,26 +310,26 @@ public final class NodeProcess implements AutoCloseable {
 
     /** Suspends the node with SIGSTOP: its connections stay open, but it does nothing. */
     public void pause() throws IOException {
-        Signals.pause(process());
+        ProcessSignals.pause(process());
     }
 
     public void resume() throws IOException {
-        Signals.resume(process());
+        ProcessSignals.resume(process());
     }
 
     /** Sends a signal to the node and does not wait for the effect. */
     public void signal(String name) throws IOException {
-        Signals.send(process(), name);
+        ProcessSignals.send(process(), name);
     }
 
     /** Returns the node's standard output since its last start. */
-    public String printed() throws IOException {
+    public String stdout() throws IOException {
         Path out = folder.resolve("out");
         return Files.exists(out) ? Files.readString(out) : "";
     }
 
     /** Returns the node's standard error from all its starts. */
-    public String complained() throws IOException {
+    public String stderr() throws IOException {
         Path err = folder.resolve("err");
         return Files.exists(err) ? Files.readString(err) : "";
     }
@@ -337,39 +338,38 @@ public final class NodeProcess implements AutoCloseable {
      * Returns the lines of standard error, without the warnings about a slow machine or low disk space, which appear at
      * random.
      */
-    public List<String> complaints() throws IOException {
-        return complained()
-                .lines()
+    public List<String> stderrLines() throws IOException {
+        return stderr().lines()
                 .filter(line -> !line.contains(" has made no progress for "))
                 .filter(line -> !line.contains("the disk of this node is nearly full"))
                 .toList();
     }
 
     /** Appends a marker line to the node's standard error file, to help diagnose a failed test. */
-    public void note(String text) throws IOException {
+    public void markStderr(String text) throws IOException {
         Files.writeString(
                 folder.resolve("err"), "--- " + text + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
     public @Nullable Object ask(Object... words) throws IOException {
-        try (Wire wire = dialer.dial(host, port)) {
+        try (RespTestClient wire = connectionFactory.connect(host, port)) {
             return wire.call(words);
         }
     }
 
     /** Sends a command and returns the typed reply, or an error result if the node does not answer. */
     public Result result(Object... words) {
-        try (Wire wire = dialer.dial(host, port)) {
+        try (RespTestClient wire = connectionFactory.connect(host, port)) {
             return wire.result(words);
         } catch (IOException e) {
             return new Result.Error("no answer: " + e);
         }
     }
 
-    /** Like {@link #ask}, but retries an idempotent command across leader changes; see {@link Wire#insist}. */
-    public @Nullable Object insist(Object... words) throws IOException {
-        try (Wire wire = dialer.dial(host, port)) {
-            return wire.insist(List.<Object[]>of(words)).get(0);
+    /** Like {@link #ask}, but retries an idempotent command across leader changes; see {@link RespTestClient#pipelineWithRetry}. */
+    public @Nullable Object askWithRetry(Object... words) throws IOException {
+        try (RespTestClient wire = connectionFactory.connect(host, port)) {
+            return wire.pipelineWithRetry(List.<Object[]>of(words)).get(0);
         }
     }
 

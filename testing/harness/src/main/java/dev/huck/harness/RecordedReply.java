@@ -14,8 +14,8 @@ import java.util.List;
 public final class RecordedReply implements Reply {
     private final List<Result> elements = new ArrayList<>();
     private final List<Integer> sizes = new ArrayList<>();
-    private final List<String> spelled = new ArrayList<>();
-    private final List<String> spelled3 = new ArrayList<>();
+    private final List<String> resp2Tokens = new ArrayList<>();
+    private final List<String> resp3Tokens = new ArrayList<>();
 
     public RecordedReply() {}
 
@@ -23,22 +23,22 @@ public final class RecordedReply implements Reply {
      * Returns the reply's elements in RESP2 notation: the type character and then the text, number or size; or "null".
      * Each byte is one character.
      */
-    public List<String> spelled() {
-        return spelled;
+    public List<String> resp2Tokens() {
+        return resp2Tokens;
     }
 
     /** Returns the reply's elements in RESP3 notation. */
-    public List<String> spelled3() {
-        return spelled3;
+    public List<String> resp3Tokens() {
+        return resp3Tokens;
     }
 
-    private void spell(String older, String newer) {
-        spelled.add(older);
-        spelled3.add(newer);
+    private void addToken(String resp2, String resp3) {
+        resp2Tokens.add(resp2);
+        resp3Tokens.add(resp3);
     }
 
-    private void spell(String both) {
-        spell(both, both);
+    private void addToken(String both) {
+        addToken(both, both);
     }
 
     public static RecordedReply error(RuntimeException error) {
@@ -79,37 +79,37 @@ public final class RecordedReply implements Reply {
 
     @Override
     public void simple(String text) {
-        spell("+" + text);
+        addToken("+" + text);
         add(new Result.Simple(text));
     }
 
     @Override
     public void error(String message) {
-        spell("-" + message);
+        addToken("-" + message);
         add(new Result.Error(message));
     }
 
     @Override
     public void integer(long value) {
-        spell(":" + value);
+        addToken(":" + value);
         add(new Result.Int(value));
     }
 
     @Override
     public void bulk(byte[] bytes, int offset, int length) {
-        spell("$" + new String(bytes, offset, length, StandardCharsets.ISO_8859_1));
+        addToken("$" + new String(bytes, offset, length, StandardCharsets.ISO_8859_1));
         add(new Result.Bulk(Arrays.copyOfRange(bytes, offset, offset + length)));
     }
 
     @Override
     public void nil() {
-        spell("null");
+        addToken("null");
         add(new Result.Nil());
     }
 
     @Override
     public void nilArray() {
-        spell("null array", "null");
+        addToken("null array", "null");
         add(new Result.Nil());
     }
 
@@ -135,7 +135,7 @@ public final class RecordedReply implements Reply {
 
     @Override
     public void pair() {
-        spelled3.add("*2");
+        resp3Tokens.add("*2");
     }
 
     @Override
@@ -146,11 +146,11 @@ public final class RecordedReply implements Reply {
     @Override
     public void entry() {
         array(2);
-        spelled3.remove(spelled3.size() - 1);
+        resp3Tokens.remove(resp3Tokens.size() - 1);
     }
 
-    private void header(int size, String newer) {
-        spell("*" + size, newer);
+    private void header(int size, String resp3) {
+        addToken("*" + size, resp3);
         elements.add(new Result.Nil());
         sizes.add(size);
     }
@@ -162,13 +162,13 @@ public final class RecordedReply implements Reply {
 
     @Override
     public void decimal(String number) {
-        spell("$" + number, "," + number);
+        addToken("$" + number, "," + number);
         add(new Result.Bulk(number.getBytes(StandardCharsets.ISO_8859_1)));
     }
 
     @Override
     public void bool(boolean value) {
-        spelled.add(value ? ":1" : ":0");
+        resp2Tokens.add(value ? ":1" : ":0");
         add(new Result.Bool(value));
     }
 

@@ -18,7 +18,7 @@ public final class RedisProcess implements AutoCloseable {
      * @param program {@code redis-server}, or a compatible server that takes the same options
      * @param folder the folder for the server's data files and log
      */
-    public RedisProcess(Starter starter, String program, Path folder, int port, List<String> options)
+    public RedisProcess(ProcessStarter starter, String program, Path folder, int port, List<String> options)
             throws IOException {
         this.port = port;
         Path log = Files.createDirectories(folder).resolve("redis.log");
@@ -39,8 +39,8 @@ public final class RedisProcess implements AutoCloseable {
     }
 
     private boolean isLoaded() throws IOException {
-        try (Wire wire = new Wire(port)) {
-            return !(wire.call("PING") instanceof Wire.Failure failure
+        try (RespTestClient wire = new RespTestClient(port)) {
+            return !(wire.call("PING") instanceof RespTestClient.ErrorReply failure
                     && failure.message().startsWith("LOADING"));
         }
     }

@@ -3,9 +3,9 @@ package dev.huck.released;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.harness.BinProgram;
-import dev.huck.harness.Checks;
 import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.KeyAssertions;
+import dev.huck.harness.LauncherProcess;
 import dev.huck.harness.NodeProcess;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
@@ -29,17 +29,18 @@ class FirstReleaseIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"lmdb", "chronicle"})
-    void directoryOpensWhole(String store) throws Exception {
+    void firstReleaseDirectoryOpensWithAllData(String store) throws Exception {
         try (NodeProcess node = new NodeProcess(folder, Ports.free(), List.of())) {
-            Release.first().unpack("clone-" + store, node.data());
-            assertEquals("entries=214 first=2 last=215 term=3 corrupt=0\n", look("verify", node.data(), "entries="));
-            String info = look("info", node.data(), "member         b").replaceAll(" +", " ");
+            ReleaseFolder.first().unpack("clone-" + store, node.data());
+            assertEquals(
+                    "entries=214 first=2 last=215 term=3 corrupt=0\n", runHuckLog("verify", node.data(), "entries="));
+            String info = runHuckLog("info", node.data(), "member         b").replaceAll(" +", " ");
             assertTrue(info.contains("\nnode a at 127.0.0.1:7591\n"), info);
             assertTrue(info.contains("\nterm 3\nvote a "), info);
             assertTrue(info.contains("\nbackend " + store + "\n"), info);
 
             node.start();
-            lead(node);
+            awaitLeadership(node);
             assertEquals("[a voter, b learner]", members(node).toString());
             // The session's client can retry an unanswered command, and continues its sequence numbers.
             Object session = node.ask("GET", "session");
@@ -53,14 +54,14 @@ class FirstReleaseIT {
                 contents.put("key:" + i, "value:" + i);
             }
             contents.put("key:0", "after the snapshot");
-            assertEquals(contents, Checks.contents(node));
-            assertEquals(0, node.terminate(), node.complained());
+            assertEquals(contents, KeyAssertions.readAllKeys(node));
+            assertEquals(0, node.terminate(), node.stderr());
         }
     }
 
-    private static String look(String command, Path data, String until) throws Exception {
-        try (BinProgram program = new BinProgram("huck-log", command, data.toString())) {
-            String printed = program.printed(until);
+    private static String runHuckLog(String command, Path data, String until) throws Exception {
+        try (LauncherProcess program = new LauncherProcess("huck-log", command, data.toString())) {
+            String printed = program.readUntil(until);
             assertEquals(0, program.awaitExit(), printed);
             return printed;
         }
@@ -80,7 +81,7 @@ class FirstReleaseIT {
         return pairs.get(pairs.indexOf(name) + 1);
     }
 
-    private static void lead(NodeProcess node) throws Exception {
+    private static void awaitLeadership(NodeProcess node) throws Exception {
         ClusterProcesses.await("a leader", () -> "Leader".equals(node.stats().get("state")) ? node : null);
     }
 }

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.harness.Home;
-import dev.huck.harness.Tool;
+import dev.huck.harness.BackgroundProgram;
+import dev.huck.harness.RepositoryPaths;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,18 +41,18 @@ class OptionsIT {
 
     /** Returns the names of the help files: a program and its subcommand, joined by an underscore. */
     static Stream<String> programs() {
-        return Release.all().stream()
+        return ReleaseFolder.all().stream()
                 .flatMap(release -> release.files("help").stream())
-                .map(Release::baseName)
+                .map(ReleaseFolder::baseName)
                 .filter(name -> !name.equals(PEERS))
                 .distinct();
     }
 
     @ParameterizedTest
     @MethodSource("programs")
-    void programTakesItsOptionsAndRequiresNoMore(String program) throws Exception {
+    void programKeepsReleasedOptionsAndRequiresNoNewOnes(String program) throws Exception {
         String current = currentHelp(program);
-        for (Release release : Release.all()) {
+        for (ReleaseFolder release : ReleaseFolder.all()) {
             if (release.has("help/" + program + ".txt")) {
                 String released = String.join("\n", release.lines("help/" + program + ".txt"));
                 Set<String> missing = options(released);
@@ -69,21 +69,23 @@ class OptionsIT {
     /** Needs a build with {@code -Ppeers}. */
     @Test
     @Tag("long")
-    void benchmarkOfPeersTakesItsOptions() throws Exception {
-        programTakesItsOptionsAndRequiresNoMore(PEERS);
+    void peersBenchmarkKeepsReleasedOptions() throws Exception {
+        programKeepsReleasedOptionsAndRequiresNoNewOnes(PEERS);
     }
 
     private String currentHelp(String program) throws Exception {
         List<Object> words = new ArrayList<>(List.of(program.split("_")));
-        words.set(0, Home.bin((String) words.get(0)));
+        words.set(0, RepositoryPaths.bin((String) words.get(0)));
         words.add("--help");
         Map<String, String> variables = Map.of();
         if (program.startsWith("huck-server_")) {
             Path jars = Files.createDirectory(folder.resolve("jars"));
-            Files.copy(Release.newest().folder().resolve("jars/example-timeseries.jar"), jars.resolve("machine.jar"));
+            Files.copy(
+                    ReleaseFolder.newest().folder().resolve("jars/example-timeseries.jar"),
+                    jars.resolve("machine.jar"));
             variables = Map.of("HUCK_JARS", jars.toString());
         }
-        return new Tool(folder, variables, words.toArray()).ends(0, "--");
+        return new BackgroundProgram(folder, variables, words.toArray()).assertExits(0, "--");
     }
 
     /**

@@ -3,10 +3,10 @@ package dev.huck.released;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.harness.Await;
-import dev.huck.harness.Checks;
+import dev.huck.harness.BackgroundKeyWriter;
 import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.KeyAssertions;
 import dev.huck.harness.NodeProcess;
-import dev.huck.harness.Writer;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -22,24 +22,24 @@ class RollingUpgradeIT {
     @TempDir
     Path folder;
 
-    static List<Release> olderReleases() {
-        return Release.all().subList(0, Release.all().size() - 1);
+    static List<ReleaseFolder> olderReleases() {
+        return ReleaseFolder.all().subList(0, ReleaseFolder.all().size() - 1);
     }
 
     @Test
     @Tag("ci")
-    void fromTheNewestRelease() throws Exception {
-        upgradeFrom(Release.newest());
+    void rollingUpgradeFromNewestReleaseLosesNoWrite() throws Exception {
+        upgradeFrom(ReleaseFolder.newest());
     }
 
     @ParameterizedTest
     @MethodSource("olderReleases")
     @Tag("long")
-    void fromOlderReleases(Release release) throws Exception {
+    void rollingUpgradeFromOlderReleaseLosesNoWrite(ReleaseFolder release) throws Exception {
         upgradeFrom(release);
     }
 
-    private void upgradeFrom(Release release) throws Exception {
+    private void upgradeFrom(ReleaseFolder release) throws Exception {
         List<String> released = release.cloneCommand();
         try (ClusterProcesses cluster = new ClusterProcesses(folder)) {
             NodeProcess first = cluster.prepare(List.of()).program(released).start();
@@ -49,15 +49,18 @@ class RollingUpgradeIT {
                         .start();
             }
             cluster.awaitVoters(3);
-            try (Writer writer = new Writer("live:", cluster::nodes)) {
+            try (BackgroundKeyWriter writer = new BackgroundKeyWriter("live:", cluster::nodes)) {
                 writer.awaitAcknowledgedSince(System.nanoTime());
                 for (NodeProcess node : cluster.nodes()) {
-                    restart(cluster, node.thisBuild().with("--protocol-max", release.property("protocol")), writer);
+                    restart(
+                            cluster,
+                            node.useCurrentBuild().withOption("--protocol-max", release.property("protocol")),
+                            writer);
                 }
                 restart(cluster, first.program(released), writer);
-                restart(cluster, first.thisBuild().without("--protocol-max"), writer);
+                restart(cluster, first.useCurrentBuild().withoutOption("--protocol-max"), writer);
                 writer.stop();
-                Checks.holds(cluster.awaitLeader(), writer);
+                KeyAssertions.assertHasKeys(cluster.awaitLeader(), writer);
             }
         }
     }
@@ -66,8 +69,9 @@ class RollingUpgradeIT {
      * Restarts a node and makes it the leader, so that each version leads followers of the other version while writes
      * continue.
      */
-    private static void restart(ClusterProcesses cluster, NodeProcess node, Writer writer) throws Exception {
-        assertEquals(0, node.terminate(), node.complained());
+    private static void restart(ClusterProcesses cluster, NodeProcess node, BackgroundKeyWriter writer)
+            throws Exception {
+        assertEquals(0, node.terminate(), node.stderr());
         writer.awaitAcknowledgedSince(System.nanoTime());
         node.start();
         cluster.awaitCaughtUp();

@@ -15,7 +15,7 @@ class SkippedTestsTest {
     Path project;
 
     @Test
-    void disabledTestsFailedAssumptionsAndPrintedLinesOfThisBuildAreListed() throws IOException {
+    void listsDisabledTestsFailedAssumptionsAndSkippedLinesOfThisBuild() throws IOException {
         Path reports = Files.createDirectories(project.resolve("examples/guide/target/failsafe-reports"));
         Files.writeString(
                 reports.resolve("TEST-a.FirstIT.xml"),

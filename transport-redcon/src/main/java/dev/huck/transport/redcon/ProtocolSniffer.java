@@ -1,13 +1,13 @@
 package dev.huck.transport.redcon;
 
 import dev.huck.raft.api.spi.Protocol;
-import dev.huck.transport.redcon.Seats.Seat;
-import dev.huck.transport.redcon.client.Clients;
-import dev.huck.transport.redcon.io.Reason;
+import dev.huck.transport.redcon.ConnectionLimiter.ConnectionSlot;
+import dev.huck.transport.redcon.client.ClientRegistry;
+import dev.huck.transport.redcon.io.SocketErrors;
 import dev.huck.transport.redcon.peer.PeerProtocol;
-import dev.huck.transport.redcon.service.Recognition;
-import dev.huck.transport.redcon.tls.Hello;
-import dev.huck.transport.redcon.tls.Tls;
+import dev.huck.transport.redcon.service.ProtocolDetector;
+import dev.huck.transport.redcon.tls.TlsClientHello;
+import dev.huck.transport.redcon.tls.TlsManager;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -37,93 +37,95 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
      * How long a connection in a reserved slot may stay unidentified. Peers send their greeting immediately, so a
      * silent connection is refused after this time.
      */
-    private static final long SPARE_SECONDS = 1;
+    private static final long RESERVED_SLOT_TIMEOUT_SECONDS = 1;
 
     /** How long a client beyond the connection limit is served. Enough for a health check or a few commands. */
-    private static final long GUEST_SECONDS = 5;
+    private static final long OVERFLOW_CLIENT_SECONDS = 5;
 
-    private static final byte[] FULL = ("-" + Clients.FULL + "\r\n").getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] MAX_CLIENTS_REPLY =
+            ("-" + ClientRegistry.MAX_CLIENTS_ERROR + "\r\n").getBytes(StandardCharsets.US_ASCII);
 
-    private final Handlers handlers;
-    private final Clients clients;
-    private final Recognition recognition;
+    private final ConnectionHandlerFactory handlers;
+    private final ClientRegistry clients;
+    private final ProtocolDetector detector;
     private final SocketChannel channel;
-    private final Seat seat;
+    private final ConnectionSlot slot;
 
     /** The bytes received so far, while they do not suffice to identify the protocol; otherwise null. */
-    private @Nullable ByteBuf heard;
+    private @Nullable ByteBuf buffered;
 
-    /** The event that is fired when the time to complete {@link #heard} has expired. */
-    private @Nullable Object waited;
+    /** The event that is fired when the time to complete {@link #buffered} has expired. */
+    private @Nullable Object timeoutEvent;
 
     /** The TLS configuration, until the TLS handler has been installed; null afterwards, and without TLS. */
-    private @Nullable Tls tls;
+    private @Nullable TlsManager tls;
 
-    private boolean known;
+    private boolean isDecided;
 
     /**
      * Creates the first handler of an accepted connection.
      *
      * @param protocols the protocols that clients may speak besides RESP
      */
-    ProtocolSniffer(SocketChannel channel, Handlers handlers, List<Protocol> protocols) {
+    ProtocolSniffer(SocketChannel channel, ConnectionHandlerFactory handlers, List<Protocol> protocols) {
         this.channel = channel;
-        this.seat = handlers.seats().new Seat(() -> channel.eventLoop().execute(this::sentAway));
+        this.slot =
+                handlers.limiter().new ConnectionSlot(() -> channel.eventLoop().execute(this::onEvicted));
         this.handlers = handlers;
         this.clients = handlers.clients();
-        this.recognition = new Recognition(protocols);
-        this.tls = handlers.way().tls();
+        this.detector = new ProtocolDetector(protocols);
+        this.tls = handlers.handshake().tls();
     }
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        if (!seat.take()) {
-            refuse();
-        } else if (!seat.isClients()) {
-            context.executor().schedule(this::outstayed, SPARE_SECONDS, TimeUnit.SECONDS);
+        if (!slot.acquire()) {
+            refuseAsFull();
+        } else if (!slot.isClientSlot()) {
+            context.executor().schedule(this::onReservedSlotTimeout, RESERVED_SLOT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         }
-        channel.closeFuture().addListener(closed -> seat.leave());
+        channel.closeFuture().addListener(closed -> slot.release());
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf in = (ByteBuf) message;
-        if (known) {
+        if (isDecided) {
             in.release(); // the connection was refused and is being closed
             return;
         }
-        if (heard != null) {
-            heard.writeBytes(in);
+        if (buffered != null) {
+            buffered.writeBytes(in);
             in.release();
-            in = heard;
+            in = buffered;
         }
         if (tls != null) {
-            decrypt(context, in, tls);
+            startTls(context, in, tls);
             return;
         }
         if (PeerProtocol.mayBeGreeting(in)) {
             if (in.readableBytes() < PeerProtocol.GREETING_LENGTH) {
-                hear(context, in);
+                awaitMoreBytes(context, in);
             } else {
-                peer(context, in);
+                servePeer(context, in);
             }
             return;
         }
-        Protocol protocol = recognition.of(in);
-        if (protocol == null && recognition.isOpen()) {
-            hear(context, in);
+        Protocol protocol = detector.detect(in);
+        if (protocol == null && detector.isUndecided()) {
+            awaitMoreBytes(context, in);
         } else {
-            client(context, in, protocol);
+            serveClient(context, in, protocol);
         }
     }
 
-    private void hear(ChannelHandlerContext context, ByteBuf in) {
-        if (heard == null) {
-            heard = in;
+    private void awaitMoreBytes(ChannelHandlerContext context, ByteBuf in) {
+        if (buffered == null) {
+            buffered = in;
             long limit = handlers.options().partialCommandTimeout().toNanos();
             if (limit > 0) {
                 Object event = new Object();
-                waited = event;
+                timeoutEvent = event;
                 // The timeout is fired as a pipeline event, so that its exceptions reach exceptionCaught.
                 context.executor()
                         .schedule(() -> context.pipeline().fireUserEventTriggered(event), limit, TimeUnit.NANOSECONDS);
@@ -131,37 +133,37 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void outstayed() {
-        if (!known) {
-            refuse();
+    private void onReservedSlotTimeout() {
+        if (!isDecided) {
+            refuseAsFull();
         }
     }
 
     /** Called when this connection's slot has been given to a newer connection. */
-    private void sentAway() {
-        if (known) {
+    private void onEvicted() {
+        if (isDecided) {
             channel.close(); // an over-limit client, or a peer that has not authenticated yet
         } else {
-            refuse();
+            refuseAsFull();
         }
     }
 
     /** Installs the TLS handler before this handler, which then receives the decrypted bytes. */
-    private void decrypt(ChannelHandlerContext context, ByteBuf in, Tls with) {
-        if (!Hello.begins(in)) {
-            turnAway(in, "this port speaks only TLS (redis-cli: --tls, nodes: --tls-cert)");
+    private void startTls(ChannelHandlerContext context, ByteBuf in, TlsManager with) {
+        if (!TlsClientHello.isTlsHandshake(in)) {
+            refuseTlsMismatch(in, "this port speaks only TLS (redis-cli: --tls, nodes: --tls-cert)");
             return;
         }
-        if (!Hello.isWhole(in)) {
-            hear(context, in);
+        if (!TlsClientHello.isComplete(in)) {
+            awaitMoreBytes(context, in);
             return;
         }
-        heard = null;
-        waited = null;
+        buffered = null;
+        timeoutEvent = null;
         tls = null;
-        boolean isPeer = Hello.isPeers(in);
-        if (!isPeer && !seat.isClients() && !seat.becomeGuest()) {
-            known = true;
+        boolean isPeer = TlsClientHello.offersPeerProtocol(in);
+        if (!isPeer && !slot.isClientSlot() && !slot.moveToOverflow()) {
+            isDecided = true;
             in.release();
             context.close();
             return;
@@ -175,20 +177,20 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
      *
      * @param protocol the client's protocol; null for RESP
      */
-    private void client(ChannelHandlerContext context, ByteBuf in, @Nullable Protocol protocol) {
-        if (protocol == null && Hello.begins(in)) {
-            turnAway(in, "this node does not speak TLS (--tls-cert)");
+    private void serveClient(ChannelHandlerContext context, ByteBuf in, @Nullable Protocol protocol) {
+        if (protocol == null && TlsClientHello.isTlsHandshake(in)) {
+            refuseTlsMismatch(in, "this node does not speak TLS (--tls-cert)");
             return;
         }
-        known = true;
-        heard = null;
-        boolean isGuest = !seat.isClients();
-        if (isGuest && !seat.becomeGuest()) {
+        isDecided = true;
+        buffered = null;
+        boolean isOverLimit = !slot.isClientSlot();
+        if (isOverLimit && !slot.moveToOverflow()) {
             in.release();
-            refuse();
+            refuseAsFull();
             return;
         }
-        if (clients.areStopped()) {
+        if (clients.isStopped()) {
             in.release();
             context.close();
             return;
@@ -196,23 +198,23 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
         ChannelInboundHandler handler;
         try {
             handler = protocol == null
-                    ? handlers.client(channel, isGuest)
-                    : handlers.service(channel, protocol::connected);
+                    ? handlers.newRespHandler(channel, isOverLimit)
+                    : handlers.newServiceHandler(channel, protocol::connected);
         } catch (RuntimeException e) {
             in.release();
             throw e;
         }
-        if (isGuest) {
-            context.executor().schedule(() -> channel.close(), GUEST_SECONDS, TimeUnit.SECONDS);
+        if (isOverLimit) {
+            context.executor().schedule(() -> channel.close(), OVERFLOW_CLIENT_SECONDS, TimeUnit.SECONDS);
         }
         serve(context, handler, in);
     }
 
-    private void peer(ChannelHandlerContext context, ByteBuf in) {
-        known = true;
-        heard = null;
+    private void servePeer(ChannelHandlerContext context, ByteBuf in) {
+        isDecided = true;
+        buffered = null;
         int version = PeerProtocol.version(in);
-        ChannelInboundHandler handler = gate().enter(version);
+        ChannelInboundHandler handler = admission().admit(version);
         if (handler == null) {
             in.release();
         } else {
@@ -221,8 +223,8 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private PeerGate gate() {
-        return new PeerGate(handlers, seat, channel);
+    private PeerAdmission admission() {
+        return new PeerAdmission(handlers, slot, channel);
     }
 
     private void serve(ChannelHandlerContext context, ChannelInboundHandler handler, ByteBuf in) {
@@ -231,53 +233,53 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
         context.pipeline().remove(this);
     }
 
-    private void refuse() {
-        known = true;
+    private void refuseAsFull() {
+        isDecided = true;
         SslHandler handshake = channel.pipeline().get(SslHandler.class);
         if (handshake != null && !handshake.handshakeFuture().isSuccess()) {
             channel.close(); // An error could be sent only after the TLS handshake, and the slot is needed now.
             return;
         }
-        channel.writeAndFlush(Unpooled.wrappedBuffer(FULL)).addListener(ChannelFutureListener.CLOSE);
+        channel.writeAndFlush(Unpooled.wrappedBuffer(MAX_CLIENTS_REPLY)).addListener(ChannelFutureListener.CLOSE);
     }
 
     /** Refuses a TLS connection on a plaintext port, or a plaintext connection on a TLS port. */
-    private void turnAway(ByteBuf in, String why) {
-        known = true;
-        heard = null;
+    private void refuseTlsMismatch(ByteBuf in, String why) {
+        isDecided = true;
+        buffered = null;
         in.release();
-        gate().refuse(why);
+        admission().refuse(why);
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         boolean ended = event instanceof ChannelInputShutdownEvent;
-        boolean over = event == waited && !known;
-        ByteBuf in = known || tls != null ? null : heard;
+        boolean over = event == timeoutEvent && !isDecided;
+        ByteBuf in = isDecided || tls != null ? null : buffered;
         if (in != null && !PeerProtocol.mayBeGreeting(in) && (ended || over)) {
-            client(context, in, null); // no protocol has recognised the bytes so far, so assume RESP
+            serveClient(context, in, null); // no protocol has recognised the bytes so far, so assume RESP
             context.fireChannelReadComplete();
             context.fireUserEventTriggered(event);
         } else if (ended) {
             context.close();
         } else if (over) {
-            refuse();
+            refuseAsFull();
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        known = true;
-        if (heard != null) {
-            heard.release();
-            heard = null;
+        isDecided = true;
+        if (buffered != null) {
+            buffered.release();
+            buffered = null;
         }
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (Reason.isTheSystems(cause)) {
-            log.debug("a connection was lost before its protocol was known: {}", Reason.of(cause));
+        if (SocketErrors.isConnectionError(cause)) {
+            log.debug("a connection was lost before its protocol was known: {}", SocketErrors.describe(cause));
         } else {
             log.error("closing a connection that can't be served", cause);
         }

@@ -11,21 +11,21 @@ import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.api.spi.LiveSetting;
 import dev.huck.raft.api.spi.Protocol;
 import dev.huck.raft.api.spi.Transport;
-import dev.huck.transport.redcon.client.Clients;
-import dev.huck.transport.redcon.client.Moves;
+import dev.huck.transport.redcon.client.ClientRegistry;
+import dev.huck.transport.redcon.client.MovingNotifier;
 import dev.huck.transport.redcon.client.TransportCommands;
 import dev.huck.transport.redcon.io.ClientSocket;
 import dev.huck.transport.redcon.io.IoThreads;
-import dev.huck.transport.redcon.io.KeepAlive;
-import dev.huck.transport.redcon.io.LongWork;
-import dev.huck.transport.redcon.io.Reason;
-import dev.huck.transport.redcon.io.Seldom;
-import dev.huck.transport.redcon.peer.Frame;
+import dev.huck.transport.redcon.io.LargeMessageExecutor;
+import dev.huck.transport.redcon.io.LogRateLimiter;
+import dev.huck.transport.redcon.io.SocketErrors;
+import dev.huck.transport.redcon.io.TcpKeepAlive;
+import dev.huck.transport.redcon.peer.HostResolver;
+import dev.huck.transport.redcon.peer.OutboundFrame;
+import dev.huck.transport.redcon.peer.PeerHandshakeSettings;
 import dev.huck.transport.redcon.peer.PeerLink;
 import dev.huck.transport.redcon.peer.PeerSecret;
-import dev.huck.transport.redcon.peer.Resolver;
-import dev.huck.transport.redcon.peer.Way;
-import dev.huck.transport.redcon.tls.Tls;
+import dev.huck.transport.redcon.tls.TlsManager;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
@@ -61,35 +61,35 @@ import org.jspecify.annotations.Nullable;
 /** The Netty transport: one port that accepts clients and peers, and outgoing links to other nodes. */
 final class RedconTransport implements Transport {
     private static final int BACKLOG = 1024;
-    private static final long CLOSE_MILLIS = 1000;
+    private static final long CLOSE_TIMEOUT_MILLIS = 1000;
 
     /** The write buffer holds a whole batch of replies, so that reading is not paused and resumed for each reply. */
-    private static final WriteBufferWaterMark REPLIES_AHEAD = new WriteBufferWaterMark(256 << 10, 1 << 20);
+    private static final WriteBufferWaterMark REPLY_WATER_MARK = new WriteBufferWaterMark(256 << 10, 1 << 20);
 
     /**
      * The maximum number of unsent bytes that the kernel buffers per connection, in addition to the bytes in flight. By
      * default it would buffer megabytes for each client that does not read.
      */
-    private static final long UNSENT_IN_SYSTEM = 128 << 10;
+    private static final long MAX_KERNEL_UNSENT_BYTES = 128 << 10;
 
     /**
      * Limits the size of a socket read, and so of a batch. Large enough for thousands of commands to share a quorum
      * round, and small enough that the replies to a batch of read commands don't exceed a client's output limit.
      */
-    private static final RecvByteBufAllocator ONE_READ =
+    private static final RecvByteBufAllocator READ_ALLOCATOR =
             new AdaptiveRecvByteBufAllocator(64, 2048, 64 << 10).maxMessagesPerRead(1);
 
     private final Options options;
-    private final Clients clients;
-    private final Moves moves;
+    private final ClientRegistry clients;
+    private final MovingNotifier movingNotifier;
     private final TransportCommands commands;
     private final IoThreads threads = IoThreads.open();
-    private final Resolver resolver = new Resolver();
-    private final LongWork longWork = new LongWork();
+    private final HostResolver resolver = new HostResolver();
+    private final LargeMessageExecutor largeMessageExecutor = new LargeMessageExecutor();
     private final ConcurrentHashMap<String, PeerLink> links = new ConcurrentHashMap<>();
 
     /** Separate links for control frames such as heartbeats, so that long commands do not delay them. */
-    private final ConcurrentHashMap<String, PeerLink> urgent = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, PeerLink> controlLinks = new ConcurrentHashMap<>();
 
     /** All accepted connections: clients, peers, and those whose kind is not known yet. */
     private final ChannelGroup accepted =
@@ -97,39 +97,39 @@ final class RedconTransport implements Transport {
 
     private final AtomicBoolean closed = new AtomicBoolean();
     private final List<Protocol> protocols;
-    private volatile @Nullable Handlers handlers;
+    private volatile @Nullable ConnectionHandlerFactory handlers;
     private final Channel port;
     private final String address;
-    final @Nullable Tls tls;
+    final @Nullable TlsManager tls;
     private final @Nullable PeerSecret secret;
 
     /**
      * The host name from which each peer address was resolved, because certificates are usually issued for names rather
      * than addresses.
      */
-    private final ConcurrentHashMap<String, String> named = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<String, String> hostNamesByAddress = new ConcurrentHashMap<>();
 
     /**
      * The local address for connections to other nodes on this host, so that they see which loopback address this node
      * uses; null to let the operating system choose.
      */
-    private final @Nullable InetAddress from;
+    private final @Nullable InetAddress localAddress;
 
     private RedconTransport(
-            Options options, List<Protocol> protocols, HostPort wanted, InetAddress host, @Nullable Tls tls)
+            Options options, List<Protocol> protocols, HostPort wanted, InetAddress host, @Nullable TlsManager tls)
             throws IOException {
         this.options = options;
         this.tls = tls;
         this.secret = PeerSecret.of(options);
         this.protocols = protocols;
-        this.clients = new Clients(options);
-        this.moves = new Moves(clients);
+        this.clients = new ClientRegistry(options);
+        this.movingNotifier = new MovingNotifier(clients);
         this.commands = new TransportCommands(clients, this::leads);
         this.port = bind(wanted, host);
         boolean chosen = host instanceof Inet4Address
                 && host.isLoopbackAddress()
                 && !host.equals(InetAddress.getLoopbackAddress());
-        this.from = chosen ? host : null;
+        this.localAddress = chosen ? host : null;
         int real = ((InetSocketAddress) port.localAddress()).getPort();
         this.address = new HostPort(wanted.host(), real).toString();
     }
@@ -142,7 +142,7 @@ final class RedconTransport implements Transport {
     static Transport open(Options options, List<Protocol> protocols) throws IOException {
         HostPort wanted;
         try {
-            wanted = Resolver.parse(options.address());
+            wanted = HostResolver.parse(options.address());
         } catch (IllegalArgumentException e) {
             throw new HuckException.StartFailed("ERR " + e.getMessage(), e);
         }
@@ -158,9 +158,9 @@ final class RedconTransport implements Transport {
         return new RedconTransport(options, protocols, wanted, host, tls(options));
     }
 
-    private static @Nullable Tls tls(Options options) {
+    private static @Nullable TlsManager tls(Options options) {
         try {
-            return options.tlsCert().isPresent() ? Tls.open(options) : null;
+            return options.tlsCert().isPresent() ? TlsManager.open(options) : null;
         } catch (IOException | GeneralSecurityException e) {
             throw new HuckException.StartFailed("ERR no TLS: " + e.getMessage(), e);
         }
@@ -174,14 +174,14 @@ final class RedconTransport implements Transport {
     private Channel bind(HostPort wanted, InetAddress host) throws IOException {
         ServerBootstrap server = new ServerBootstrap().group(threads.group()).channel(threads.server());
         if (threads.server() == EpollServerSocketChannel.class) {
-            server.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, UNSENT_IN_SYSTEM);
+            server.childOption(EpollChannelOption.TCP_NOTSENT_LOWAT, MAX_KERNEL_UNSENT_BYTES);
         }
         ChannelFuture bound = server.option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .option(ChannelOption.AUTO_READ, false)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
-                .childOption(ChannelOption.RCVBUF_ALLOCATOR, ONE_READ)
-                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, REPLIES_AHEAD)
+                .childOption(ChannelOption.RCVBUF_ALLOCATOR, READ_ALLOCATOR)
+                .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, REPLY_WATER_MARK)
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel channel) {
@@ -193,19 +193,19 @@ final class RedconTransport implements Transport {
         Throwable failure = bound.cause();
         if (failure != null) {
             shutDown();
-            throw new IOException("can't listen on " + wanted + ": " + Reason.of(failure), failure);
+            throw new IOException("can't listen on " + wanted + ": " + SocketErrors.describe(failure), failure);
         }
         return bound.channel();
     }
 
     private void accept(SocketChannel channel) {
-        Handlers started = handlers;
+        ConnectionHandlerFactory started = handlers;
         if (started == null || closed.get()) {
             channel.close();
             return;
         }
         accepted.add(channel);
-        KeepAlive.on(channel);
+        TcpKeepAlive.enable(channel);
         channel.pipeline().addLast(new ProtocolSniffer(channel, started, protocols));
     }
 
@@ -216,41 +216,58 @@ final class RedconTransport implements Transport {
 
     @Override
     public void start(Gateway engine) {
-        handlers = new Handlers(
-                engine, way(""), options, clients, new Seats(clients), commands, longWork, new Seldom(), this::heard);
+        handlers = new ConnectionHandlerFactory(
+                engine,
+                handshake(""),
+                options,
+                clients,
+                new ConnectionLimiter(clients),
+                commands,
+                largeMessageExecutor,
+                new LogRateLimiter(),
+                this::onPeerHeard);
         port.config().setAutoRead(true);
     }
 
     @Override
     public void send(String peer, Lane lane, byte[] frame) {
-        send(peer, lane, Frame.of(frame));
+        send(peer, lane, OutboundFrame.of(frame));
     }
 
     @Override
     public void send(String peer, Lane lane, List<ByteBuffer> parts) {
-        send(peer, lane, Frame.of(parts));
+        send(peer, lane, OutboundFrame.of(parts));
     }
 
-    private void send(String peer, Lane lane, Frame frame) {
+    private void send(String peer, Lane lane, OutboundFrame frame) {
         if (!closed.get()) {
             boolean isUrgent = lane == Lane.CONTROL;
-            (isUrgent ? urgent : links)
+            (isUrgent ? controlLinks : links)
                     .computeIfAbsent(peer, to -> link(to, isUrgent))
                     .send(lane, frame);
         }
     }
 
     /** Creates a link to a peer. Only one of the two links to a peer reports whether the peer is reachable. */
-    private PeerLink link(String peer, boolean tells) {
+    private PeerLink link(String peer, boolean reportsReachability) {
         EventLoop loop = threads.group().next();
         String host = HostPort.parse(peer).map(HostPort::host).orElse("");
-        Way way = way(named.getOrDefault(peer, host));
-        Runnable unreachable = tells ? () -> unreachable(peer) : () -> {};
-        return new PeerLink(peer, loop, threads.client(), from, resolver, PeerLink.SILENCE, tells, way, unreachable);
+        PeerHandshakeSettings handshake = handshake(hostNamesByAddress.getOrDefault(peer, host));
+        Runnable unreachable = reportsReachability ? () -> unreachable(peer) : () -> {};
+        return new PeerLink(
+                peer,
+                loop,
+                threads.client(),
+                localAddress,
+                resolver,
+                PeerLink.ACK_TIMEOUT_NANOS,
+                reportsReachability,
+                handshake,
+                unreachable);
     }
 
     private void unreachable(String peer) {
-        Handlers started = handlers;
+        ConnectionHandlerFactory started = handlers;
         if (started != null) {
             started.gateway().unreachable(peer);
         }
@@ -259,19 +276,19 @@ final class RedconTransport implements Transport {
     /**
      * Returns the TLS and secret settings for the handshake with a peer.
      *
-     * @param certified the host for which the peer's certificate must be valid
+     * @param certificateHost the host for which the peer's certificate must be valid
      */
-    private Way way(String certified) {
-        return new Way(options.advertise().orElse(address), certified, tls, secret);
+    private PeerHandshakeSettings handshake(String certificateHost) {
+        return new PeerHandshakeSettings(options.advertise().orElse(address), certificateHost, tls, secret);
     }
 
     private boolean leads() {
-        Handlers started = handlers;
+        ConnectionHandlerFactory started = handlers;
         return started != null && started.gateway().leads();
     }
 
-    private void heard(String peer, InetAddress host) {
-        for (PeerLink link : new PeerLink[] {urgent.get(peer), links.get(peer)}) {
+    private void onPeerHeard(String peer, InetAddress host) {
+        for (PeerLink link : new PeerLink[] {controlLinks.get(peer), links.get(peer)}) {
             if (link != null) {
                 link.heardFrom(host);
             }
@@ -282,7 +299,7 @@ final class RedconTransport implements Transport {
     public CompletionStage<List<String>> places(String peer) {
         HostPort wanted;
         try {
-            wanted = Resolver.parse(peer);
+            wanted = HostResolver.parse(peer);
         } catch (IllegalArgumentException e) {
             return CompletableFuture.completedFuture(List.of(peer)); // the link to that peer logs the invalid address
         }
@@ -290,15 +307,16 @@ final class RedconTransport implements Transport {
         resolver.resolve(
                 wanted,
                 Runnable::run,
-                found -> places.complete(
-                        found.stream().map(place -> place(wanted, place)).toList()));
+                found -> places.complete(found.stream()
+                        .map(place -> resolvedAddress(wanted, place))
+                        .toList()));
         return places;
     }
 
-    private String place(HostPort wanted, InetSocketAddress found) {
+    private String resolvedAddress(HostPort wanted, InetSocketAddress found) {
         String place = new HostPort(NetUtil.toAddressString(found.getAddress()), found.getPort()).toString();
         if (tls != null) {
-            named.putIfAbsent(place, wanted.host());
+            hostNamesByAddress.putIfAbsent(place, wanted.host());
         }
         return place;
     }
@@ -317,19 +335,19 @@ final class RedconTransport implements Transport {
         return places(to).thenCompose(places -> {
             HostPort place =
                     places.stream().findFirst().flatMap(HostPort::parse).orElse(name);
-            return moves.move(name, place, within, threads.group()::schedule);
+            return movingNotifier.notifyClients(name, place, within, threads.group()::schedule);
         });
     }
 
     @Override
     public void leaveClients() {
-        clients.sendAway();
+        clients.disconnectWhenAnswered();
     }
 
     @Override
     public Collection<LiveSetting> settings() {
         return List.of(new NumberSetting(
-                "maxclients", 1, Integer.MAX_VALUE, clients::seats, wanted -> clients.seats((int) wanted)));
+                "maxclients", 1, Integer.MAX_VALUE, clients::maxClients, wanted -> clients.maxClients((int) wanted)));
     }
 
     /** Stops serving clients. Peers are still accepted, because they take part in electing the next leader. */
@@ -344,12 +362,12 @@ final class RedconTransport implements Transport {
             return;
         }
         clients.stop();
-        port.close().awaitUninterruptibly(CLOSE_MILLIS);
+        port.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
         accepted.forEach(RedconTransport::end);
-        urgent.values().forEach(PeerLink::close);
+        controlLinks.values().forEach(PeerLink::close);
         links.values().forEach(PeerLink::close);
-        accepted.newCloseFuture().awaitUninterruptibly(CLOSE_MILLIS);
-        accepted.close().awaitUninterruptibly(CLOSE_MILLIS);
+        accepted.newCloseFuture().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
+        accepted.close().awaitUninterruptibly(CLOSE_TIMEOUT_MILLIS);
         shutDown();
     }
 
@@ -365,12 +383,12 @@ final class RedconTransport implements Transport {
 
     private void shutDown() {
         resolver.close();
-        longWork.close();
+        largeMessageExecutor.close();
         if (tls != null) {
             tls.close();
         }
         threads.group()
-                .shutdownGracefully(0, CLOSE_MILLIS, TimeUnit.MILLISECONDS)
-                .awaitUninterruptibly(2 * CLOSE_MILLIS);
+                .shutdownGracefully(0, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
+                .awaitUninterruptibly(2 * CLOSE_TIMEOUT_MILLIS);
     }
 }

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.huck.raft.api.internal.HostPort;
-import dev.huck.transport.redcon.io.Reason;
-import dev.huck.transport.redcon.peer.Resolver;
+import dev.huck.transport.redcon.io.SocketErrors;
+import dev.huck.transport.redcon.peer.HostResolver;
 import io.netty.channel.epoll.Epoll;
 import java.io.OutputStream;
 import java.net.NoRouteToHostException;
@@ -27,10 +27,10 @@ class EpollTest {
     }
 
     @Test
-    void aClientThatIsGoneAfterItsHalfCloseIsNoticedBeforeItsReplyIsThere() throws Exception {
-        try (Served served = new Served()) {
-            CountDownLatch goOn = served.engine.standStill();
-            HostPort address = Resolver.parse(served.transport.address());
+    void resetAfterAHalfCloseIsNoticedWhileAReplyIsPending() throws Exception {
+        try (TransportFixture served = new TransportFixture()) {
+            CountDownLatch goOn = served.engine.blockReplies();
+            HostPort address = HostResolver.parse(served.transport.address());
             try (Socket client = new Socket(address.host(), address.port())) {
                 client.getOutputStream().write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
                 client.shutdownOutput();
@@ -45,22 +45,24 @@ class EpollTest {
     }
 
     @Test
-    void aClientThatHasHalfClosedIsNotServedFasterThanTheEngineWants() throws Exception {
+    void halfClosedClientIsNotReadWhileTheEngineHasPausedReading() throws Exception {
         int many = 9_000; // These commands fit into the socket's buffer.
-        try (Served served = new Served()) {
-            served.engine.full = true;
-            HostPort address = Resolver.parse(served.transport.address());
+        try (TransportFixture served = new TransportFixture()) {
+            served.engine.pausesReading = true;
+            HostPort address = HostResolver.parse(served.transport.address());
             try (Socket client = new Socket(address.host(), address.port())) {
                 OutputStream out = client.getOutputStream();
                 out.write("PING\r\n".getBytes(StandardCharsets.US_ASCII));
                 await().until(() -> served.engine.executed.size() == 1);
                 out.write("PING\r\n".repeat(many).getBytes(StandardCharsets.US_ASCII));
                 client.shutdownOutput();
-                for (int i = 0; i < 4; i++) { // Round trips through each I/O thread ensure that the client's input has been seen.
+                for (int i = 0;
+                        i < 4;
+                        i++) { // Round trips through each I/O thread ensure that the client's input has been seen.
                     assertEquals("x\r\n", served.connect().ask("ECHO x\r\n", 7).substring(4));
                 }
                 assertEquals(1, Collections.frequency(served.engine.executed, "ping"));
-                served.engine.full = false;
+                served.engine.pausesReading = false;
                 served.engine.sessions.get(0).connection.setReading(true);
                 assertEquals(
                         "+PONG\r\n".repeat(1 + many).length(),
@@ -70,9 +72,9 @@ class EpollTest {
     }
 
     @Test
-    void whatIsReadAfterTheEndOfServiceIsNotExecuted() throws Exception {
-        try (Served served = new Served()) {
-            Wire client = served.connect();
+    void inputAfterStopClientsIsNotExecuted() throws Exception {
+        try (TransportFixture served = new TransportFixture()) {
+            RawSocketClient client = served.connect();
             client.send("PING\r\n");
             assertEquals("+PONG\r\n", client.read(7));
             served.transport.stopClients();
@@ -82,11 +84,11 @@ class EpollTest {
     }
 
     @Test
-    void reasonsAreTheSystemsWords() {
-        assertEquals("no route to host", Reason.of(new NoRouteToHostException()));
+    void errorDescriptionsUseTheOperatingSystemsMessage() {
+        assertEquals("no route to host", SocketErrors.describe(new NoRouteToHostException()));
         assertEquals(
                 "Connection refused: /127.0.0.1:1",
-                Reason.of(new java.net.ConnectException(
+                SocketErrors.describe(new java.net.ConnectException(
                         "connect(..) failed with error(-111): Connection refused: /127.0.0.1:1")));
     }
 }

@@ -6,7 +6,7 @@ import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Session;
-import dev.huck.transport.redcon.io.LongWork;
+import dev.huck.transport.redcon.io.LargeMessageExecutor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -33,10 +33,10 @@ public final class FakeEngine implements Gateway, AutoCloseable {
     final List<String> executed = new CopyOnWriteArrayList<>();
     final List<Integer> batches = new CopyOnWriteArrayList<>();
     /** Whether the engine pauses reading after each batch. */
-    volatile boolean full;
+    volatile boolean pausesReading;
 
     /** Lets a test handle a command on the connection's thread; returns false for the default handling. */
-    volatile BiPredicate<FakeSession, Command> special = (session, command) -> false;
+    volatile BiPredicate<FakeSession, Command> interceptor = (session, command) -> false;
 
     final List<FakeSession> sessions = new CopyOnWriteArrayList<>();
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
@@ -69,17 +69,17 @@ public final class FakeEngine implements Gateway, AutoCloseable {
     }
 
     /** Released when a large frame has reached the engine. */
-    public final CountDownLatch longFrameCame = new CountDownLatch(1);
+    public final CountDownLatch largeFrameArrived = new CountDownLatch(1);
 
     /** The engine blocks on a large frame until this latch is released. */
-    public volatile CountDownLatch longFrames = new CountDownLatch(0);
+    public volatile CountDownLatch largeFrameGate = new CountDownLatch(0);
 
     @Override
     public void received(byte[] frame) {
-        if (frame.length > LongWork.LONG) {
-            longFrameCame.countDown();
+        if (frame.length > LargeMessageExecutor.LARGE_BYTES) {
+            largeFrameArrived.countDown();
             try {
-                longFrames.await();
+                largeFrameGate.await();
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
@@ -98,15 +98,15 @@ public final class FakeEngine implements Gateway, AutoCloseable {
     }
 
     /** Whether the engine reports that frames are addressed to another node. */
-    public volatile boolean stranger;
+    public volatile boolean isWrongNode;
 
     @Override
     public boolean received(byte[] frame, Consumer<String> speaks) {
         received(frame);
-        if (sender != null && !stranger) {
+        if (sender != null && !isWrongNode) {
             speaks.accept(sender);
         }
-        return !stranger;
+        return !isWrongNode;
     }
 
     /**
@@ -116,7 +116,7 @@ public final class FakeEngine implements Gateway, AutoCloseable {
     final Set<String> known = ConcurrentHashMap.newKeySet();
 
     /** Blocks the engine's thread, so that nothing is answered until the returned latch is released. */
-    CountDownLatch standStill() {
+    CountDownLatch blockReplies() {
         CountDownLatch goOn = new CountDownLatch(1);
         thread.execute(() -> {
             try {
@@ -144,7 +144,7 @@ public final class FakeEngine implements Gateway, AutoCloseable {
 
         @Override
         public void submit(Command command) {
-            if (!special.test(this, command)) {
+            if (!interceptor.test(this, command)) {
                 batch.add(reply -> answer(command, reply));
             }
         }
@@ -188,7 +188,7 @@ public final class FakeEngine implements Gateway, AutoCloseable {
             List<Consumer<ReplySink>> taken = batch;
             batch = new ArrayList<>();
             batches.add(taken.size());
-            if (full) {
+            if (pausesReading) {
                 connection.setReading(false);
             }
             if (threaded) {

@@ -27,7 +27,7 @@ class LayersTest {
             "client", Set.of("io", "resp"));
 
     @Test
-    void clientsServicesAndPeersDoNotKnowEachOther() throws IOException {
+    void clientServiceAndPeerPackagesDoNotImportEachOther() throws IOException {
         List<String> wrong = new ArrayList<>();
         for (Map.Entry<String, Set<String>> layer : LAYERS.entrySet()) {
             try (Stream<Path> sources = Files.list(SOURCES.resolve(layer.getKey()))) {

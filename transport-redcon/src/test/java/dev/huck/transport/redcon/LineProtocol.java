@@ -36,17 +36,17 @@ public record LineProtocol(String name, String greeting) implements Protocol {
 
     @Override
     public ByteHandler connected(ByteConnection connection) {
-        return new Lines(connection, greeting.getBytes(UTF_8).length);
+        return new LineHandler(connection, greeting.getBytes(UTF_8).length);
     }
 
     /** Sends each line as a command, and writes the answers in the same order. */
-    private static final class Lines implements ByteHandler {
+    private static final class LineHandler implements ByteHandler {
         private final ByteConnection connection;
         private final Client client;
         private final ByteArrayOutputStream line = new ByteArrayOutputStream();
         private int greeting;
 
-        Lines(ByteConnection connection, int greeting) {
+        LineHandler(ByteConnection connection, int greeting) {
             this.connection = connection;
             this.client = connection.client();
             this.greeting = greeting;

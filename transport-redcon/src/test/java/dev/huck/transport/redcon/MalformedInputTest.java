@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
  */
 class MalformedInputTest {
     private static final long MIB = 1 << 20;
-    private Served served;
-    private Wire bystander;
+    private TransportFixture served;
+    private RawSocketClient bystander;
 
     @BeforeEach
     void open() throws IOException {
-        served = new Served();
+        served = new TransportFixture();
         bystander = served.connect();
         bystander.ask("PING\r\n", 7);
     }
@@ -36,7 +36,7 @@ class MalformedInputTest {
     }
 
     @Test
-    void everyKindIsRefusedInRedisWords() throws IOException {
+    void malformedInputIsRejectedWithRedisErrorMessages() throws IOException {
         Map<String, String> refusals = Map.ofEntries(
                 Map.entry("*2147483648\r\n", "invalid multibulk length"),
                 Map.entry("*-2147483649x\r\n", "invalid multibulk length"),
@@ -50,7 +50,7 @@ class MalformedInputTest {
                 Map.entry("*" + "1".repeat(70_000), "too big mbulk count string"),
                 Map.entry("*1\r\n$" + "1".repeat(70_000), "too big bulk count string"));
         refusals.forEach((input, what) -> {
-            try (Wire wire = new Wire(served.transport.address())) {
+            try (RawSocketClient wire = new RawSocketClient(served.transport.address())) {
                 assertEquals("-ERR Protocol error: " + what + "\r\n", wire.exchange(input));
             } catch (IOException e) {
                 throw new AssertionError(what, e);
@@ -60,24 +60,24 @@ class MalformedInputTest {
     }
 
     @Test
-    void whatIsAnnouncedTakesNoMemory() throws IOException {
-        List<Wire> announcing = new ArrayList<>();
-        long before = used();
+    void announcedLengthsAllocateNoMemory() throws IOException {
+        List<RawSocketClient> announcing = new ArrayList<>();
+        long before = usedMemory();
         for (int i = 0; i < 200; i++) {
             announcing.add(served.connect().send("PING\r\n*1000000\r\n$67000000\r\n"));
             announcing.add(served.connect().send("PING\r\n*1048576\r\n$3\r\nset\r\n$1000\r\nx"));
         }
-        for (Wire wire : announcing) {
+        for (RawSocketClient wire : announcing) {
             assertEquals("+PONG\r\n", wire.read(7));
         }
-        awaitHalfSent(400 * 20);
-        assertTrue(used() - before < 64 * MIB, "memory grew by " + (used() - before));
+        awaitPartialBytes(400 * 20);
+        assertTrue(usedMemory() - before < 64 * MIB, "memory grew by " + (usedMemory() - before));
     }
 
     @Test
-    void aGigabyteOfInlineLineTakesNoMemory() throws IOException {
-        long before = used();
-        Wire wire = served.connect();
+    void gigabyteInlineLineIsRejectedWithoutBeingBuffered() throws IOException {
+        long before = usedMemory();
+        RawSocketClient wire = served.connect();
         byte[] piece = new byte[1 << 20];
         java.util.Arrays.fill(piece, (byte) 'x');
         long most = 0;
@@ -85,73 +85,73 @@ class MalformedInputTest {
             for (int i = 0; i < 1024; i++) {
                 wire.send(piece);
                 if (i % 128 == 0) {
-                    most = Math.max(most, used());
+                    most = Math.max(most, usedMemory());
                 }
             }
         } catch (SocketException e) {
             // the server has already closed the connection; its error can still be read
         }
-        most = Math.max(most, used());
-        assertEquals("-ERR Protocol error: too big inline request\r\n", wire.rest());
+        most = Math.max(most, usedMemory());
+        assertEquals("-ERR Protocol error: too big inline request\r\n", wire.readToEnd());
         assertTrue(most - before < 64 * MIB, "memory grew by " + (most - before));
     }
 
     @Test
-    void theReasonIsReadableEvenWhileTheClientIsStillSending() throws IOException {
+    void protocolErrorArrivesEvenWhileTheClientIsStillSending() throws IOException {
         for (int i = 0; i < 20; i++) {
             assertEquals("-ERR Protocol error: too big inline request\r\n", served.exchange("x".repeat(200_000)));
         }
     }
 
     @Test
-    void manyEmptyArgumentsAreBoundedByTheirCount() throws IOException {
-        long before = used();
-        Wire wire = served.connect();
+    void emptyArgumentsAreBoundedByTheArgumentLimit() throws IOException {
+        long before = usedMemory();
+        RawSocketClient wire = served.connect();
         wire.send("*1048577\r\n");
         assertEquals(
                 "-ERR Protocol error: invalid multibulk length: this node takes 1048576 arguments"
                         + " (--max-arguments)\r\n",
-                wire.rest());
-        Wire many = served.connect();
+                wire.readToEnd());
+        RawSocketClient many = served.connect();
         String arguments = "$0\r\n\r\n".repeat(1_000_000);
         many.send("*1048576\r\n" + arguments);
-        awaitHalfSent(arguments.length());
-        assertTrue(used() - before < 64 * MIB, "memory grew by " + (used() - before));
+        awaitPartialBytes(arguments.length());
+        assertTrue(usedMemory() - before < 64 * MIB, "memory grew by " + (usedMemory() - before));
     }
 
     @Test
-    void longCommandBeyondTheBudgetIsRefusedAndGivesBackWhatItHeld() throws IOException {
+    void commandBeyondTheMemoryBudgetIsRejectedAndItsMemoryReleased() throws IOException {
         served.close();
-        served = new Served(Served.options().memoryBudgetBytes(8 << 20), true);
+        served = new TransportFixture(TransportFixture.options().memoryBudgetBytes(8 << 20), true);
         bystander = served.connect();
-        Wire wire = served.connect();
+        RawSocketClient wire = served.connect();
         wire.send("*2\r\n$4\r\nECHO\r\n$60000000\r\n");
         String refusal =
                 "-BUSY partially received commands use too much memory (--memory-budget); try again" + " later\r\n";
-        assertEquals(refusal, wire.send("x".repeat(9 << 20)).rest());
-        Wire next = served.connect();
+        assertEquals(refusal, wire.send("x".repeat(9 << 20)).readToEnd());
+        RawSocketClient next = served.connect();
         next.send("PING\r\n*2\r\n$4\r\nECHO\r\n$60000000\r\n" + "x".repeat(1 << 20))
                 .read(7);
-        awaitHalfSent(1 << 20); // succeeds only if the rejected client's memory was released
+        awaitPartialBytes(1 << 20); // succeeds only if the rejected client's memory was released
     }
 
     @Test
-    void shortCommandIsTakenWhateverOthersHold() throws IOException {
+    void shortCommandIsAcceptedWhenOtherClientsExhaustTheBudget() throws IOException {
         served.close();
-        served = new Served(Served.options().memoryBudgetBytes(1 << 20), true);
+        served = new TransportFixture(TransportFixture.options().memoryBudgetBytes(1 << 20), true);
         bystander = served.connect();
-        List<Wire> hogs = new ArrayList<>();
+        List<RawSocketClient> hogs = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            Wire wire = served.connect();
+            RawSocketClient wire = served.connect();
             hogs.add(wire);
             wire.send("PING\r\n*2\r\n$4\r\nECHO\r\n$60000\r\n" + "x".repeat(50_000))
                     .read(7);
         }
-        Wire modest = served.connect();
+        RawSocketClient modest = served.connect();
         modest.send("PING\r\n*2\r\n$4\r\nECHO\r\n$3000\r\n" + "x".repeat(2000)).read(7);
         assertEquals("$3000\r\n", modest.send("x".repeat(1000) + "\r\n").read(7));
         long refused = 0;
-        for (Wire wire : hogs) {
+        for (RawSocketClient wire : hogs) {
             wire.socket.setSoTimeout(50);
             try {
                 refused += wire.line().startsWith("-BUSY ") ? 1 : 0;
@@ -163,19 +163,19 @@ class MalformedInputTest {
     }
 
     @Test
-    void halfSentCommandsOfAllClientsTogetherAreBounded() throws IOException {
+    void partialCommandsOfAllClientsShareOneMemoryBudget() throws IOException {
         served.close();
-        served = new Served(Served.options().memoryBudgetBytes(8 << 20), true);
+        served = new TransportFixture(TransportFixture.options().memoryBudgetBytes(8 << 20), true);
         bystander = served.connect();
-        List<Wire> senders = new ArrayList<>();
+        List<RawSocketClient> senders = new ArrayList<>();
         int refused = 0;
         for (int i = 0; i < 20; i++) {
-            Wire wire = served.connect();
+            RawSocketClient wire = served.connect();
             senders.add(wire);
             wire.send("PING\r\n*2\r\n$4\r\nECHO\r\n$60000000\r\n" + "x".repeat(1 << 20));
             wire.read(7);
         }
-        for (Wire wire : senders) {
+        for (RawSocketClient wire : senders) {
             wire.socket.setSoTimeout(200);
             try {
                 if (wire.line().startsWith("-BUSY ")) {
@@ -189,7 +189,7 @@ class MalformedInputTest {
     }
 
     /** Waits until the server has read the partial commands, so that a memory measurement includes them. */
-    private void awaitHalfSent(long bytes) {
+    private void awaitPartialBytes(long bytes) {
         await().until(() -> served.exchange("CLIENT LIST\r\n")
                         .lines()
                         .filter(line -> line.contains(" qbuf="))
@@ -199,7 +199,7 @@ class MalformedInputTest {
     }
 
     /** Returns the heap in use after a garbage collection, plus the direct memory in use. */
-    private static long used() {
+    private static long usedMemory() {
         System.gc();
         Runtime runtime = Runtime.getRuntime();
         return runtime.totalMemory()

@@ -45,10 +45,11 @@ class OpenSslTest {
 
     @BeforeAll
     static void followTheManual() throws Exception {
-        Matcher commands = COMMANDS.matcher(Files.readString(Path.of(System.getProperty("huck.home"), "docs/operations/security.md")));
+        Matcher commands = COMMANDS.matcher(
+                Files.readString(Path.of(System.getProperty("huck.home"), "docs/operations/security.md")));
         assertTrue(commands.find());
         String output = run(commands.group(1).replace("10.0.0.1", "127.0.0.1"));
-        node = Served.options()
+        node = TransportFixture.options()
                 .tlsCert(directory.resolve("a.crt"))
                 .tlsKey(directory.resolve("a.key"))
                 .tlsCa(directory.resolve("ca.crt"));
@@ -56,8 +57,8 @@ class OpenSslTest {
     }
 
     @Test
-    void redisCliIsServed() throws Exception {
-        try (Served served = new Served(node, true)) {
+    void redisCliIsServedOverTls() throws Exception {
+        try (TransportFixture served = new TransportFixture(node, true)) {
             assertEquals("PONG\n", run(redisCli(served, "--tls --cacert ca.crt PING")));
             assertEquals(
                     "PONG\nhi\n", run("printf 'PING\\nECHO hi\\n' | " + redisCli(served, "--tls --cacert ca.crt")));
@@ -65,8 +66,8 @@ class OpenSslTest {
     }
 
     @Test
-    void whatIsPipedToOpenSslIsAnswered() throws Exception {
-        try (Served served = new Served(node, true)) {
+    void commandsPipedThroughOpenSslAreAnswered() throws Exception {
+        try (TransportFixture served = new TransportFixture(node, true)) {
             String client = " | openssl s_client -quiet -connect " + served.transport.address() + " -CAfile ca.crt";
             for (String version : new String[] {" -tls1_3", " -tls1_2"}) {
                 String output = run("printf 'PING\\r\\nQUIT\\r\\n'" + client + version);
@@ -79,9 +80,9 @@ class OpenSslTest {
      * OpenSSL reports an error if a connection ends without close_notify, because the stream may have been truncated.
      */
     @Test
-    void aNodeThatStopsAlsoEndsTls() throws Exception {
+    void stoppingNodeSendsTlsCloseNotify() throws Exception {
         BufferedReader said;
-        try (Served served = new Served(node, true)) {
+        try (TransportFixture served = new TransportFixture(node, true)) {
             String command = "openssl s_client -quiet -CAfile ca.crt -connect " + served.transport.address();
             Process client = new ProcessBuilder(command.split(" "))
                     .directory(directory.toFile())
@@ -99,9 +100,9 @@ class OpenSslTest {
     }
 
     @Test
-    void aClientThatDoesNotTrustTheNodeIsLoggedWithTheCertificate() throws Exception {
-        try (Logged logged = new Logged();
-                Served served = new Served(node, true)) {
+    void clientRejectingTheNodesCertificateIsLoggedWithThatCertificate() throws Exception {
+        try (TransportLogCapture logged = new TransportLogCapture();
+                TransportFixture served = new TransportFixture(node, true)) {
             String output = run(redisCli(served, "--tls PING"));
             assertTrue(output.contains("certificate verify failed"), output);
             await().until(() -> !logged.at(Level.WARN).isEmpty());
@@ -112,9 +113,9 @@ class OpenSslTest {
     }
 
     @Test
-    void redisCliShowsWhatIsWrong() throws Exception {
-        try (Served secured = new Served(node, true);
-                Served plain = new Served()) {
+    void redisCliShowsAUsefulErrorForATlsMismatch() throws Exception {
+        try (TransportFixture secured = new TransportFixture(node, true);
+                TransportFixture plain = new TransportFixture()) {
             String output = run(redisCli(secured, "PING"));
             assertTrue(output.contains("this port speaks only TLS (redis-cli: --tls"), output);
             output = run(redisCli(plain, "--tls --cacert ca.crt PING"));
@@ -122,7 +123,7 @@ class OpenSslTest {
         }
     }
 
-    private static String redisCli(Served served, String more) {
+    private static String redisCli(TransportFixture served, String more) {
         return "redis-cli -h 127.0.0.1 -p " + served.transport.address().replaceFirst(".*:", "") + " " + more;
     }
 

@@ -33,12 +33,12 @@ class PeerSecretTest {
         "two,   one, two, one",
         "two,   one, two, ",
     })
-    void nodesThatAgreeReachEachOther(String secret, String before, String others, String othersBefore)
+    void nodesWithACommonSecretReachEachOther(String secret, String before, String others, String othersBefore)
             throws Exception {
-        try (Served one = new Served(options(secret, before), true);
-                Served other = new Served(options(others, othersBefore), true)) {
-            arrives(one, other);
-            arrives(other, one);
+        try (TransportFixture one = new TransportFixture(options(secret, before), true);
+                TransportFixture other = new TransportFixture(options(others, othersBefore), true)) {
+            assertFrameArrives(one, other);
+            assertFrameArrives(other, one);
         }
     }
 
@@ -48,10 +48,10 @@ class PeerSecretTest {
         "   , two, a peer has to prove the peers' secret (--peer-secret)",
         "one,    , this node has no secret for peers (--peer-secret)",
     })
-    void othersAreRefusedAndBothSayWhy(String callers, String calleds, String why) throws Exception {
-        try (Logged logged = new Logged();
-                Served caller = new Served(options(callers, null), true);
-                Served called = new Served(options(calleds, null), true)) {
+    void nodesWithoutACommonSecretAreRefusedAndBothLogWhy(String callers, String calleds, String why) throws Exception {
+        try (TransportLogCapture logged = new TransportLogCapture();
+                TransportFixture caller = new TransportFixture(options(callers, null), true);
+                TransportFixture called = new TransportFixture(options(calleds, null), true)) {
             String address = called.transport.address();
             await().atMost(20, TimeUnit.SECONDS).until(() -> {
                 caller.transport.send(address, Lane.CONTROL, "x".getBytes(US_ASCII));
@@ -67,16 +67,17 @@ class PeerSecretTest {
     }
 
     @Test
-    void theSecretIsProvenInsideTls(@TempDir Path directory) throws Exception {
-        Certificates certificates = new Certificates(directory);
-        try (Served one = new Served(certificates.node("a").peerSecret(SECRET), true);
-                Served other = new Served(certificates.node("b").peerSecret(SECRET), true)) {
-            arrives(one, other);
+    void peerSecretAuthenticationWorksOverTls(@TempDir Path directory) throws Exception {
+        TestCertificateAuthority certificates = new TestCertificateAuthority(directory);
+        try (TransportFixture one = new TransportFixture(certificates.node("a").peerSecret(SECRET), true);
+                TransportFixture other =
+                        new TransportFixture(certificates.node("b").peerSecret(SECRET), true)) {
+            assertFrameArrives(one, other);
         }
     }
 
     private static Options.Builder options(String secret, String before) {
-        Options.Builder options = Served.options();
+        Options.Builder options = TransportFixture.options();
         if (secret != null) {
             options.peerSecret(SECRET + secret);
         }
@@ -86,7 +87,7 @@ class PeerSecretTest {
         return options;
     }
 
-    private static void arrives(Served from, Served to) {
+    private static void assertFrameArrives(TransportFixture from, TransportFixture to) {
         await().atMost(20, TimeUnit.SECONDS).until(() -> {
             from.transport.send(to.transport.address(), Lane.CONTROL, "x".getBytes(US_ASCII));
             return !to.engine.frames.isEmpty();

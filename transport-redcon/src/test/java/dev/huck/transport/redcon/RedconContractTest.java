@@ -22,7 +22,7 @@ class RedconContractTest extends TransportContract {
 
     @Override
     protected Optional<ProtocolClient> client(String address) throws IOException {
-        Wire wire = new Wire(address);
+        RawSocketClient wire = new RawSocketClient(address);
         return Optional.of(new ProtocolClient() {
             @Override
             public void send(List<Command> commands) throws IOException {

@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.harness.Programs;
+import dev.huck.harness.ProcessStarter;
 import dev.huck.harness.RedisProcess;
-import dev.huck.harness.Starter;
+import dev.huck.harness.RequiredPrograms;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,14 +27,15 @@ class RedisDifferentialTest {
     private static final Pattern UNKNOWN = Pattern.compile("-ERR unknown command [^\r\n]*");
 
     private static RedisProcess redis;
-    private static Served served;
+    private static TransportFixture served;
 
     @BeforeAll
     static void open(@TempDir Path directory) throws IOException {
-        Programs.require("redis-server");
-        redis = new RedisProcess(Starter.DIRECT, "redis-server", directory, Ports.free(), List.of());
+        RequiredPrograms.require("redis-server");
+        redis = new RedisProcess(ProcessStarter.DIRECT, "redis-server", directory, Ports.free(), List.of());
         // Use Redis's limits, so that input for which Redis keeps waiting is not an error here.
-        served = new Served(Served.options().maxArguments(Integer.MAX_VALUE).maxCommandBytes(512 << 20), true);
+        served = new TransportFixture(
+                TransportFixture.options().maxArguments(Integer.MAX_VALUE).maxCommandBytes(512 << 20), true);
     }
 
     @AfterAll
@@ -143,13 +144,13 @@ class RedisDifferentialTest {
 
     @ParameterizedTest
     @MethodSource("conversations")
-    void aConversationGoesAsWithRedis(String lines) throws IOException {
+    void connectionCommandsGetTheSameRepliesAsFromRedis(String lines) throws IOException {
         assertSame(lines + "\r\n", lines);
     }
 
     @Test
     @Tag("fuzz")
-    void randomAndBrokenStreamsGoAsWithRedis() throws IOException {
+    void randomAndCorruptedStreamsGetTheSameRepliesAsFromRedis() throws IOException {
         long seed = Long.getLong("huck.seed", 1);
         System.out.println("RedisDifferentialTest: -Dhuck.seed=" + seed);
         Random random = new Random(seed);
@@ -162,7 +163,7 @@ class RedisDifferentialTest {
 
     private static void assertSame(String stream, String message) throws IOException {
         String expected;
-        try (Wire wire = new Wire(redis.address())) {
+        try (RawSocketClient wire = new RawSocketClient(redis.address())) {
             expected = wire.exchange(stream);
         }
         assertEquals(errorsAsText(expected), errorsAsText(served.exchange(stream)), message);

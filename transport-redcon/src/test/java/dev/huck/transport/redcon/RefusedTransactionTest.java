@@ -18,11 +18,11 @@ class RefusedTransactionTest {
     private static final String NOT_DONE = "-" + RefusedTransaction.NOT_DONE + "\r\n";
     private static final String ABORTED = "-EXECABORT Transaction discarded because of previous errors.\r\n";
 
-    private Served served;
+    private TransportFixture served;
 
     @BeforeEach
     void open() throws IOException {
-        served = new Served();
+        served = new TransportFixture();
     }
 
     @AfterEach
@@ -31,7 +31,7 @@ class RefusedTransactionTest {
     }
 
     @Test
-    void nothingOfARefusedTransactionIsCarriedOutAndWhatFollowsItIs() throws IOException {
+    void refusedTransactionExecutesNothingAndLaterCommandsRun() throws IOException {
         assertEquals(
                 "+PONG\r\n" + UNKNOWN + NOT_DONE.repeat(3) + ABORTED + "$1\r\nb\r\n",
                 served.exchange("PING\r\nMULTI\r\nECHO a\r\nCLIENT SETNAME x\r\nMULTI\r\nEXEC\r\nECHO b\r\n"));
@@ -39,8 +39,8 @@ class RefusedTransactionTest {
     }
 
     @Test
-    void aClientThatWaitsForEachAnswerIsRefusedNoLess() throws IOException {
-        Wire client = served.connect();
+    void unpipelinedTransactionIsAlsoRefused() throws IOException {
+        RawSocketClient client = served.connect();
         assertEquals(UNKNOWN, client.ask("MULTI\r\n", UNKNOWN.length()));
         assertEquals(NOT_DONE, client.ask("ECHO a\r\n", NOT_DONE.length()));
         assertEquals("+PONG\r\n", served.exchange("PING\r\n"), "others are served");
@@ -49,32 +49,32 @@ class RefusedTransactionTest {
     }
 
     @Test
-    void resetAndQuitEndIt() throws IOException {
+    void resetAndQuitEndARefusedTransaction() throws IOException {
         assertEquals(
                 UNKNOWN + "+RESET\r\n+PONG\r\n" + UNKNOWN + "+OK\r\n",
                 served.exchange("MULTI\r\nRESET\r\nPING\r\nMULTI\r\nQUIT\r\nPING\r\n"));
     }
 
     @Test
-    void aWrongExecEndsNothing() throws IOException {
+    void execWithArgumentsDoesNotEndARefusedTransaction() throws IOException {
         assertEquals(UNKNOWN + NOT_DONE.repeat(2), served.exchange("MULTI\r\nEXEC now\r\nPING\r\n"));
     }
 
     @Test
-    void aMultiWithArgumentsBeginsNothingAsInRedis() throws IOException {
+    void multiWithArgumentsBeginsNoTransaction() throws IOException {
         served.exchange("MULTI x\r\nPING\r\n");
         assertEquals(List.of("multi", "ping"), served.engine.executed);
     }
 
     @Test
-    void anEnginesOwnMultiBeginsNothing() throws IOException {
+    void transactionIsNotRefusedIfTheEngineSupportsMulti() throws IOException {
         served.engine.known.add("multi");
         served.exchange("MULTI\r\nPING\r\nEXEC\r\n");
         assertEquals(List.of("multi", "ping", "exec"), served.engine.executed);
     }
 
     @Test
-    void repliesThatAreNotWantedAreNotSentOfItEither() throws IOException {
+    void clientReplyOffAlsoMutesARefusedTransaction() throws IOException {
         assertEquals(
                 "+OK\r\n+PONG\r\n",
                 served.exchange("CLIENT REPLY OFF\r\nMULTI\r\nPING\r\nEXEC\r\nCLIENT REPLY ON\r\nPING\r\n"));
@@ -82,16 +82,19 @@ class RefusedTransactionTest {
 
     /** Without the timeout, a client that noticed the refusal and sends no EXEC would be refused forever. */
     @Test
-    void aTransactionWithoutAnEndIsWaitedForAsAHalfSentCommandIs() throws IOException {
+    void unfinishedRefusedTransactionTimesOutLikeAPartialCommand() throws IOException {
         // Use an unthreaded engine: a threaded engine might answer only after the timeout.
-        try (Served impatient = new Served(Served.options().partialCommandTimeout(Duration.ofMillis(500)), false)) {
-            Wire client = impatient.connect();
-            assertEquals(UNKNOWN, client.send("MULTI\r\n").rest());
-            Wire other = impatient.connect();
+        try (TransportFixture impatient =
+                new TransportFixture(TransportFixture.options().partialCommandTimeout(Duration.ofMillis(500)), false)) {
+            RawSocketClient client = impatient.connect();
+            assertEquals(UNKNOWN, client.send("MULTI\r\n").readToEnd());
+            RawSocketClient other = impatient.connect();
             assertEquals(UNKNOWN + ABORTED, other.ask("MULTI\r\nEXEC\r\n", (UNKNOWN + ABORTED).length()));
             other.socket.setSoTimeout(1000);
             org.junit.jupiter.api.Assertions.assertThrows(
-                    java.net.SocketTimeoutException.class, () -> other.read(1), "a client that ended its transaction must stay connected");
+                    java.net.SocketTimeoutException.class,
+                    () -> other.read(1),
+                    "a client that ended its transaction must stay connected");
         }
     }
 }

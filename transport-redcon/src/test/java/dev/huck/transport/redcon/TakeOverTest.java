@@ -10,7 +10,7 @@ import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.transport.redcon.FakeEngine.FakeSession;
-import dev.huck.transport.redcon.io.LongWork;
+import dev.huck.transport.redcon.io.LargeMessageExecutor;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Test;
 /** Tests connection takeover: after the command LINES, a connection speaks a line-based protocol. */
 class TakeOverTest {
     private static final LineProtocol LINES = new LineProtocol("lines", "");
-    private Served served;
+    private TransportFixture served;
 
     @BeforeEach
     void open() throws IOException {
-        served = new Served();
-        served.engine.special = this::handOver;
+        served = new TransportFixture();
+        served.engine.interceptor = this::handOver;
     }
 
     @AfterEach
@@ -51,8 +51,8 @@ class TakeOverTest {
 
     /** Repeated, because the engine takes the connection over on its own thread. */
     @RepeatedTest(100)
-    void whatFollowsInTheSameReadIsNoCommandAnyMore() throws IOException {
-        Wire wire = served.connect();
+    void bytesAfterTheTakeoverCommandInTheSameReadGoToTheNewHandler() throws IOException {
+        RawSocketClient wire = served.connect();
         assertEquals("+PONG\r\none\ntwo\n", wire.ask("PING\r\nLINES\r\necho one\necho two\necho th", 15));
         assertEquals("three\n", wire.ask("ree\n", 6));
         assertEquals(List.of("ping"), served.engine.executed);
@@ -62,16 +62,16 @@ class TakeOverTest {
     }
 
     @Test
-    void repliesThatWereFlushedAreSentFirst() throws IOException {
-        Wire wire = served.connect();
+    void flushedRepliesAreSentBeforeTheNewHandlersOutput() throws IOException {
+        RawSocketClient wire = served.connect();
         wire.send("ZEROS 20000000\r\nLINES\r\necho one\n");
         assertEquals(20_000_013, wire.read(20_000_013).length());
         assertEquals("one", wire.line());
     }
 
     @Test
-    void aCommandThatHasHalfArrivedIsPassedOnAsItWasSent() throws IOException {
-        Wire wire = served.connect();
+    void partialCommandIsPassedToTheNewHandlerUnchanged() throws IOException {
+        RawSocketClient wire = served.connect();
         String command = "*2\r\n$4\r\nECHO\r\n$3\r\nabc\r\n";
         wire.ask("PING\r\n" + command.substring(0, 20), 7);
         takeOver(connection -> connection::write); // echoes its input
@@ -83,14 +83,14 @@ class TakeOverTest {
      * blocked.
      */
     @Test
-    void aLongCommandThatHasHalfArrivedIsPassedOn() throws Exception {
-        Wire wire = served.connect();
+    void largePartialCommandIsPassedToTheNewHandler() throws Exception {
+        RawSocketClient wire = served.connect();
         wire.ask("PING\r\n", 7);
         CountDownLatch busy = new CountDownLatch(1);
-        served.engine.longFrames = busy;
-        served.transport.send(served.transport.address(), Lane.APPEND, new byte[LongWork.LONG + 1]);
-        served.engine.longFrameCame.await();
-        String sent = "*2\r\n$4\r\nECHO\r\n$60000000\r\n" + "x".repeat(2 * LongWork.LONG);
+        served.engine.largeFrameGate = busy;
+        served.transport.send(served.transport.address(), Lane.APPEND, new byte[LargeMessageExecutor.LARGE_BYTES + 1]);
+        served.engine.largeFrameArrived.await();
+        String sent = "*2\r\n$4\r\nECHO\r\n$60000000\r\n" + "x".repeat(2 * LargeMessageExecutor.LARGE_BYTES);
         Thread sender = new Thread(() -> {
             try {
                 wire.send(sent);
@@ -101,7 +101,7 @@ class TakeOverTest {
         sender.start();
         await().until(() -> {
             String client = served.exchange("CLIENT LIST ID 1\r\n");
-            return Long.parseLong(client.replaceAll("(?s).* qbuf=(\\d+) .*", "$1")) > LongWork.LONG;
+            return Long.parseLong(client.replaceAll("(?s).* qbuf=(\\d+) .*", "$1")) > LargeMessageExecutor.LARGE_BYTES;
         });
         AtomicLong received = new AtomicLong();
         takeOver(connection -> bytes -> received.addAndGet(bytes.remaining()));
@@ -113,8 +113,8 @@ class TakeOverTest {
     }
 
     @Test
-    void theEngineHasNoMoreToSayThen() throws IOException {
-        Wire wire = served.connect();
+    void engineCallsHaveNoEffectAfterATakeover() throws IOException {
+        RawSocketClient wire = served.connect();
         wire.ask("PING\r\nLINES\r\necho one\n", 11);
         ClientConnection connection = connection();
         connection.replies().ok();
@@ -125,7 +125,7 @@ class TakeOverTest {
     }
 
     @Test
-    void aClientThatSendsNoMoreGetsItsRepliesAndTheEnd() throws IOException {
+    void halfClosedClientGetsItsRepliesAndEndOfStreamAfterATakeover() throws IOException {
         for (int i = 0; i < 100; i++) {
             assertEquals("+PONG\r\n", served.exchange("PING\r\nLINES\r\n"));
         }
@@ -133,8 +133,8 @@ class TakeOverTest {
 
     /** The engine may pause reading in the middle of a socket read, with or without a takeover. */
     @Test
-    void aReadGoesOnWhereTheEngineHasStoppedIt() throws IOException {
-        served.engine.special = (session, command) -> {
+    void decodingResumesWhereTheEnginePausedIt() throws IOException {
+        served.engine.interceptor = (session, command) -> {
             if (command.name().equals("echo")) {
                 session.connection.setReading(false);
                 session.reply(sink -> session.connection.setReading(true));

@@ -25,18 +25,18 @@ class TlsBetweenPeersTest {
     @TempDir
     static Path directory;
 
-    private static Certificates certificates;
-    private static Certificates others;
+    private static TestCertificateAuthority certificates;
+    private static TestCertificateAuthority others;
 
     @BeforeAll
     static void issue() throws Exception {
-        certificates = new Certificates(Files.createDirectory(directory.resolve("ours")));
-        others = new Certificates(Files.createDirectory(directory.resolve("others")));
+        certificates = new TestCertificateAuthority(Files.createDirectory(directory.resolve("ours")));
+        others = new TestCertificateAuthority(Files.createDirectory(directory.resolve("others")));
     }
 
     @Test
-    void anotherAuthority() throws Exception {
-        bothSay(
+    void bothNodesLogACertificateFromAnUntrustedAuthority() throws Exception {
+        assertBothLog(
                 certificates.node("caller"),
                 others.node("called"),
                 "its certificate is of no authority that this node trusts",
@@ -44,38 +44,40 @@ class TlsBetweenPeersTest {
     }
 
     @Test
-    void aCertificateThatHasExpired() throws Exception {
-        bothSay(
+    void bothNodesLogAnExpiredServerCertificate() throws Exception {
+        assertBothLog(
                 certificates.node("caller"),
-                certificates.files("called", Certificates.expired("called")),
+                certificates.files("called", TestCertificateAuthority.expired("called")),
                 "its certificate is not valid now (NotAfter: ",
                 REFUSED + "called");
     }
 
     @Test
-    void theCallersCertificateHasExpired() throws Exception {
-        bothSay(
-                certificates.files("caller", Certificates.expired("caller")),
+    void bothNodesLogAnExpiredClientCertificate() throws Exception {
+        assertBothLog(
+                certificates.files("caller", TestCertificateAuthority.expired("caller")),
                 certificates.node("called"),
                 REFUSED + "caller",
                 "its certificate is not valid now (NotAfter: ");
     }
 
     @Test
-    void theCallersCertificateHasExpiredAndThereIsASecret() throws Exception {
+    void bothNodesLogAnExpiredClientCertificateWhenAPeerSecretIsSet() throws Exception {
         String secret = "a secret of nodes";
-        bothSay(
-                certificates.files("caller", Certificates.expired("caller")).peerSecret(secret),
+        assertBothLog(
+                certificates
+                        .files("caller", TestCertificateAuthority.expired("caller"))
+                        .peerSecret(secret),
                 certificates.node("called").peerSecret(secret),
                 REFUSED + "caller",
                 "its certificate is not valid now (NotAfter: ");
     }
 
     @Test
-    void aCertificateForAnotherName() throws Exception {
+    void bothNodesLogACertificateForAnotherHostName() throws Exception {
         CertificateBuilder elsewhere =
                 new CertificateBuilder().ecp256().subject("CN=called").addSanDnsName("n1.example");
-        bothSay(
+        assertBothLog(
                 certificates.node("caller"),
                 certificates.files("called", elsewhere),
                 "its certificate is for other names: No subject alternative names matching IP address 127.0.0.1",
@@ -84,31 +86,32 @@ class TlsBetweenPeersTest {
 
     /** Java presents no certificate to a server that requests other authorities. */
     @Test
-    void noCertificate() throws Exception {
+    void bothNodesLogAMissingClientCertificate() throws Exception {
         String why = "a node needs a certificate that this one trusts (--tls-cert, --tls-ca)";
-        bothSay(others.node("caller").tlsCa(certificates.ca()), certificates.node("called"), "'ERR " + why, ": " + why);
+        assertBothLog(
+                others.node("caller").tlsCa(certificates.ca()), certificates.node("called"), "'ERR " + why, ": " + why);
     }
 
     @Test
-    void plainWhereTlsIsSpoken() throws Exception {
+    void bothNodesLogAPlaintextConnectionToATlsPort() throws Exception {
         String why = "this port speaks only TLS (redis-cli: --tls, nodes: --tls-cert)";
-        bothSay(Served.options(), certificates.node("called"), "'ERR " + why, ": " + why);
+        assertBothLog(TransportFixture.options(), certificates.node("called"), "'ERR " + why, ": " + why);
     }
 
     @Test
-    void tlsWhereNoneIsSpoken() throws Exception {
-        bothSay(
+    void bothNodesLogATlsConnectionToAPlaintextPort() throws Exception {
+        assertBothLog(
                 certificates.node("caller"),
-                Served.options(),
+                TransportFixture.options(),
                 "it does not speak TLS",
                 "this node does not speak TLS (--tls-cert)");
     }
 
-    private static void bothSay(
+    private static void assertBothLog(
             Options.Builder caller, Options.Builder called, String callersWords, String calledsWords) throws Exception {
-        try (Logged logged = new Logged();
-                Served one = new Served(caller, true);
-                Served other = new Served(called, true)) {
+        try (TransportLogCapture logged = new TransportLogCapture();
+                TransportFixture one = new TransportFixture(caller, true);
+                TransportFixture other = new TransportFixture(called, true)) {
             String address = other.transport.address();
             await().atMost(20, TimeUnit.SECONDS).untilAsserted(() -> {
                 one.transport.send(address, Lane.CONTROL, "x".getBytes(US_ASCII));

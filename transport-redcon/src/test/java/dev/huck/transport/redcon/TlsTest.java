@@ -30,17 +30,17 @@ class TlsTest {
     @TempDir
     static Path directory;
 
-    private static Certificates certificates;
+    private static TestCertificateAuthority certificates;
 
     @BeforeAll
     static void issue() throws Exception {
-        certificates = new Certificates(directory);
+        certificates = new TestCertificateAuthority(directory);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
-    void clientsNeedNoCertificate(String version) throws Exception {
-        try (Served served = new Served(certificates.node("a"), true);
+    void tlsClientsNeedNoCertificate(String version) throws Exception {
+        try (TransportFixture served = new TransportFixture(certificates.node("a"), true);
                 SSLSocket client = certificates.connect(served.transport.address(), null)) {
             client.setEnabledProtocols(new String[] {version});
             assertEquals("+PONG\r\n", ask(client, "PING\r\n", 7));
@@ -50,17 +50,17 @@ class TlsTest {
     }
 
     @Test
-    void peersShareThePortAndCheckEachOther() throws Exception {
-        try (Served one = new Served(certificates.node("a"), true);
-                Served other = new Served(certificates.node("b"), true)) {
+    void peersExchangeFramesOverMutualTls() throws Exception {
+        try (TransportFixture one = new TransportFixture(certificates.node("a"), true);
+                TransportFixture other = new TransportFixture(certificates.node("b"), true)) {
             send(one, other, "there");
             send(other, one, "back");
         }
     }
 
     @Test
-    void longCommandsAndRepliesArriveWhole() throws Exception {
-        try (Served served = new Served(certificates.node("a"), true);
+    void largeCommandsAndRepliesArriveCompleteOverTls() throws Exception {
+        try (TransportFixture served = new TransportFixture(certificates.node("a"), true);
                 SSLSocket client = certificates.connect(served.transport.address(), null)) {
             String text = "x".repeat(3_000_000);
             String bulk = "$" + text.length() + "\r\n" + text + "\r\n";
@@ -70,8 +70,8 @@ class TlsTest {
 
     /** Behaves like {@code printf … | client}: sends commands, half-closes, and then reads the replies. */
     @Test
-    void whoHasEndedItsSideGetsItsReplies() throws Exception {
-        try (Served served = new Served(certificates.node("a"), true);
+    void halfClosedTlsClientGetsItsReplies() throws Exception {
+        try (TransportFixture served = new TransportFixture(certificates.node("a"), true);
                 SSLSocket client = certificates.connect(served.transport.address(), null)) {
             client.getOutputStream().write("PING\r\nECHO late\r\n".getBytes(US_ASCII));
             client.shutdownOutput();
@@ -80,8 +80,8 @@ class TlsTest {
     }
 
     @Test
-    void theErrorOfAClosedConnectionArrives() throws Exception {
-        try (Served served = new Served(certificates.node("a"), true);
+    void protocolErrorArrivesBeforeTheTlsConnectionCloses() throws Exception {
+        try (TransportFixture served = new TransportFixture(certificates.node("a"), true);
                 SSLSocket client = certificates.connect(served.transport.address(), null)) {
             client.getOutputStream().write("*nonsense\r\n".getBytes(US_ASCII));
             assertEquals("-ERR Protocol error: invalid multibulk length\r\n", rest(client));
@@ -90,10 +90,10 @@ class TlsTest {
 
     /** The ClientHello is written by hand, because Java's own client would refuse to send it. */
     @Test
-    void anOldVersionIsRefusedAndBothSidesAreToldWhy() throws Exception {
+    void oldTlsVersionIsRefusedWithAnAlertAndALogLine() throws Exception {
         String hello = "16 0302 002d" + " 01 000029 0302" + " 00".repeat(32) + " 00 0002 c009 0100";
-        try (Logged logged = new Logged();
-                Served served = new Served(certificates.node("a"), true);
+        try (TransportLogCapture logged = new TransportLogCapture();
+                TransportFixture served = new TransportFixture(certificates.node("a"), true);
                 Socket client = new Socket(
                         "127.0.0.1",
                         HostPort.parse(served.transport.address()).orElseThrow().port())) {
@@ -108,9 +108,9 @@ class TlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256", "TLS_ECDHE_ECDSA_WITH_AES_256_CBC_SHA"})
-    void suitesWithoutAuthenticatedEncryptionAreRefused(String suite) throws Exception {
-        try (Logged logged = new Logged();
-                Served served = new Served(certificates.node("a"), true);
+    void cipherSuitesWithoutAuthenticatedEncryptionAreRefused(String suite) throws Exception {
+        try (TransportLogCapture logged = new TransportLogCapture();
+                TransportFixture served = new TransportFixture(certificates.node("a"), true);
                 SSLSocket client = certificates.connect(served.transport.address(), null)) {
             client.setEnabledProtocols(new String[] {"TLSv1.2"});
             client.setEnabledCipherSuites(new String[] {suite});
@@ -122,12 +122,12 @@ class TlsTest {
     }
 
     @Test
-    void plainConnectionsAreToldToUseTls() throws Exception {
-        try (Logged logged = new Logged();
-                Served served = new Served(certificates.node("a"), true)) {
+    void plaintextConnectionsGetAnErrorThatAsksForTls() throws Exception {
+        try (TransportLogCapture logged = new TransportLogCapture();
+                TransportFixture served = new TransportFixture(certificates.node("a"), true)) {
             String refusal = "-ERR this port speaks only TLS (redis-cli: --tls, nodes: --tls-cert)\r\n";
             assertEquals(refusal, served.exchange("PING\r\n"));
-            assertEquals(refusal, served.connect().send("*1\r\n$4\r\nPING\r\n").rest());
+            assertEquals(refusal, served.connect().send("*1\r\n$4\r\nPING\r\n").readToEnd());
             assertEquals(refusal, served.exchange("\u00f5HK\u0001\0\0\0\1x"));
             assertEquals(0, served.engine.frames.size());
             assertEquals(1, logged.at(Level.WARN).size(), "once a minute: " + logged.at(Level.WARN));
@@ -135,9 +135,9 @@ class TlsTest {
     }
 
     @Test
-    void tlsIsRefusedWhereThereIsNone() throws Exception {
-        try (Logged logged = new Logged();
-                Served served = new Served();
+    void tlsIsRefusedOnAPlaintextPort() throws Exception {
+        try (TransportLogCapture logged = new TransportLogCapture();
+                TransportFixture served = new TransportFixture();
                 SSLSocket client = certificates.connect(served.transport.address(), null)) {
             assertThrows(SSLException.class, client::startHandshake);
             await().until(() -> !logged.at(Level.WARN).isEmpty());
@@ -147,17 +147,18 @@ class TlsTest {
 
     /** A client certificate is optional, but is verified if the client presents one. */
     @Test
-    void aClientsCertificateOfAnotherAuthorityIsRefused(@TempDir Path elsewhere) throws Exception {
-        X509Bundle foreign = Certificates.here("c").buildIssuedBy(certificates.authority);
-        Certificates others = new Certificates(elsewhere);
-        try (Served served = new Served(certificates.node("a").tlsCa(others.ca()), true);
+    void presentedClientCertificateIsVerified(@TempDir Path elsewhere) throws Exception {
+        X509Bundle foreign = TestCertificateAuthority.forLocalhost("c").buildIssuedBy(certificates.authority);
+        TestCertificateAuthority others = new TestCertificateAuthority(elsewhere);
+        try (TransportFixture served =
+                        new TransportFixture(certificates.node("a").tlsCa(others.ca()), true);
                 SSLSocket client = certificates.connect(served.transport.address(), foreign)) {
             // Java withholds a certificate that the server's authorities did not issue, so this client presents none.
             assertEquals("+PONG\r\n", ask(client, "PING\r\n", 7));
         }
-        X509Bundle old = Certificates.expired("c").buildIssuedBy(certificates.authority);
-        try (Logged logged = new Logged();
-                Served served = new Served(certificates.node("a"), true);
+        X509Bundle old = TestCertificateAuthority.expired("c").buildIssuedBy(certificates.authority);
+        try (TransportLogCapture logged = new TransportLogCapture();
+                TransportFixture served = new TransportFixture(certificates.node("a"), true);
                 SSLSocket client = certificates.connect(served.transport.address(), old)) {
             assertThrows(IOException.class, () -> ask(client, "PING\r\n", 7));
             await().until(() -> !logged.at(Level.WARN).isEmpty());
@@ -166,8 +167,9 @@ class TlsTest {
     }
 
     @Test
-    void aClientTooManyIsToldSoAndAnAdministratorIsServed() throws Exception {
-        try (Served served = new Served(certificates.node("a").maxConnections(1), true);
+    void tlsClientBeyondTheLimitIsRefusedButAnAdministratorIsServed() throws Exception {
+        try (TransportFixture served =
+                        new TransportFixture(certificates.node("a").maxConnections(1), true);
                 SSLSocket client = certificates.connect(served.transport.address(), null)) {
             assertEquals("+PONG\r\n", ask(client, "PING\r\n", 7));
             // Connect each client just before use: beyond the limit, a connection has only a second to identify itself.
@@ -183,9 +185,10 @@ class TlsTest {
 
     /** Connections that claim to be nodes have their own handshake thread. */
     @Test
-    void handshakesOfClientsKeepNoPeerOut() throws Exception {
-        try (Served one = new Served(certificates.node("a"), true);
-                Served full = new Served(certificates.node("b").maxConnections(1), true);
+    void clientHandshakesDoNotLockOutPeers() throws Exception {
+        try (TransportFixture one = new TransportFixture(certificates.node("a"), true);
+                TransportFixture full =
+                        new TransportFixture(certificates.node("b").maxConnections(1), true);
                 SSLSocket client = certificates.connect(full.transport.address(), null)) {
             assertEquals("+PONG\r\n", ask(client, "PING\r\n", 7));
             // Beyond the limit, a peer has a second for its handshake, or its frame is lost. Each attempt competes with
@@ -203,7 +206,7 @@ class TlsTest {
         }
     }
 
-    private static void send(Served from, Served to, String text) throws InterruptedException {
+    private static void send(TransportFixture from, TransportFixture to, String text) throws InterruptedException {
         from.transport.send(to.transport.address(), Lane.CONTROL, text.getBytes(US_ASCII));
         assertEquals(text, new String(to.engine.frames.take(), US_ASCII));
     }

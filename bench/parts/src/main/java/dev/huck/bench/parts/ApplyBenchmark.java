@@ -2,7 +2,7 @@ package dev.huck.bench.parts;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Snapshot;
-import dev.huck.raft.core.machine.MachineFault;
+import dev.huck.raft.core.server.machine.StateMachineFault;
 import java.io.IOException;
 import java.util.List;
 import org.openjdk.jmh.annotations.Benchmark;
@@ -15,31 +15,31 @@ import org.openjdk.jmh.annotations.State;
  * Measures applying committed commands to the Redis clone's data: about 100,000 keys, each once and in shuffled order.
  */
 @State(Scope.Thread)
-@OperationsPerInvocation(Sets.KEYS)
+@OperationsPerInvocation(SetWorkload.KEYS)
 public class ApplyBenchmark {
-    private final List<byte[]> sets = Sets.entries();
+    private final List<byte[]> sets = SetWorkload.entries();
     private final List<Command> gets =
-            Sets.keys().stream().map(key -> Command.of("GET", key)).toList();
-    private final Replica replica = new Replica();
+            SetWorkload.keys().stream().map(key -> Command.of("GET", key)).toList();
+    private final StateMachineHarness replica = new StateMachineHarness();
     private Snapshot snapshot = replica.capture();
 
     /** Populates the store with all keys. */
     @Setup
-    public void fill() throws MachineFault {
+    public void fill() throws StateMachineFault {
         replica.apply(sets);
     }
 
     /** Measures SET of new keys, starting from an empty store. */
     @Benchmark
-    public long setNew() throws MachineFault {
-        Replica empty = new Replica();
+    public long setNew() throws StateMachineFault {
+        StateMachineHarness empty = new StateMachineHarness();
         empty.apply(sets);
         return empty.digest();
     }
 
     /** Measures SET of existing keys. */
     @Benchmark
-    public long setExisting() throws MachineFault {
+    public long setExisting() throws StateMachineFault {
         replica.apply(sets);
         return replica.digest();
     }
@@ -49,7 +49,7 @@ public class ApplyBenchmark {
      * copy the data that they change.
      */
     @Benchmark
-    public long setCaptured() throws MachineFault {
+    public long setCaptured() throws StateMachineFault {
         snapshot.discard();
         snapshot = replica.capture();
         return setExisting();

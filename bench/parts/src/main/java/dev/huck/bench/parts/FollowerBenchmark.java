@@ -2,8 +2,8 @@ package dev.huck.bench.parts;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.consensus.Event;
-import dev.huck.raft.core.message.Message.Append;
+import dev.huck.raft.core.consensus.RaftEvent;
+import dev.huck.raft.core.model.message.RaftMessage.Append;
 import java.util.List;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
@@ -16,17 +16,24 @@ import org.openjdk.jmh.annotations.State;
  */
 @State(Scope.Thread)
 public class FollowerBenchmark {
-    private final Surroundings surroundings = new Surroundings();
-    private final byte[] payload = Sets.entry();
+    private final RaftCoreHarness surroundings = new RaftCoreHarness();
+    private final byte[] payload = SetWorkload.entry();
     private LogPosition last = surroundings.raft().last();
 
     /** Appends one log entry. */
     @Benchmark
-    @OperationsPerInvocation(Sets.TOGETHER)
+    @OperationsPerInvocation(SetWorkload.BATCH_SIZE)
     public long append() {
-        LogEntry entry = new LogEntry(last.index() + 1, Surroundings.TERM, payload);
-        surroundings.run(new Event.Received(new Append(
-                Surroundings.OTHER, Surroundings.SELF, Surroundings.TERM, 1, 1, last, List.of(entry), last.index())));
+        LogEntry entry = new LogEntry(last.index() + 1, RaftCoreHarness.TERM, payload);
+        surroundings.run(new RaftEvent.MessageReceived(new Append(
+                RaftCoreHarness.OTHER,
+                RaftCoreHarness.SELF,
+                RaftCoreHarness.TERM,
+                1,
+                1,
+                last,
+                List.of(entry),
+                last.index())));
         last = new LogPosition(entry.index(), entry.term());
         return surroundings.raft().appliedIndex();
     }

@@ -1,7 +1,7 @@
 package dev.huck.bench.parts;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.core.consensus.Event;
+import dev.huck.raft.core.consensus.RaftEvent;
 import java.util.List;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
@@ -14,14 +14,14 @@ import org.openjdk.jmh.annotations.State;
  */
 @State(Scope.Thread)
 public class LeaderBenchmark {
-    private final Surroundings surroundings = Surroundings.ofLeader();
-    private final List<Command> commands = Sets.commands();
+    private final RaftCoreHarness surroundings = RaftCoreHarness.ofLeader();
+    private final List<Command> commands = SetWorkload.commands();
 
     /** Commits one log entry. */
     @Benchmark
-    @OperationsPerInvocation(Sets.TOGETHER)
+    @OperationsPerInvocation(SetWorkload.BATCH_SIZE)
     public long commit() {
-        surroundings.run(new Event.Propose(1, commands, 1, 1));
+        surroundings.run(new RaftEvent.Propose(1, commands, 1, 1));
         return surroundings.raft().appliedIndex();
     }
 }

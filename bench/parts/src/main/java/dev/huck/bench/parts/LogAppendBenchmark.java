@@ -1,6 +1,6 @@
 package dev.huck.bench.parts;
 
-import dev.huck.bench.baseline.Scratch;
+import dev.huck.bench.baseline.ScratchFolder;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.TearDown;
 @State(Scope.Thread)
 public class LogAppendBenchmark {
     /** The log is compacted to this many entries, as it would be after a snapshot. */
-    private static final long KEPT = 5_000;
+    private static final long RETAINED_ENTRIES = 5_000;
 
     /** The name of the log store provider. */
     @Param({"lmdb", "chronicle"})
@@ -28,29 +28,29 @@ public class LogAppendBenchmark {
     @Param({"HIGH", "MEDIUM", "LOW"})
     public Durability durability = Durability.HIGH;
 
-    private final byte[] payload = Sets.entry();
-    private Scratch scratch;
+    private final byte[] payload = SetWorkload.entry();
+    private ScratchFolder scratch;
     private LogStore store;
 
     /** Opens an empty log store. */
     @Setup
     public void open() throws IOException {
-        scratch = Folders.empty();
-        store = Folders.log(log, scratch, durability);
+        scratch = BenchmarkFolders.createEmpty();
+        store = BenchmarkFolders.openLog(log, scratch, durability);
         store.sync();
     }
 
     /** Appends one log entry. */
     @Benchmark
-    @OperationsPerInvocation(Sets.TOGETHER)
+    @OperationsPerInvocation(SetWorkload.BATCH_SIZE)
     public long append() throws IOException {
         long next = store.last().index() + 1;
         store.append(List.of(new LogEntry(next, 1, payload)));
         if (durability == Durability.HIGH) {
             store.sync();
         }
-        if (next - store.base().index() > 2 * KEPT) {
-            store.truncatePrefix(next - KEPT);
+        if (next - store.base().index() > 2 * RETAINED_ENTRIES) {
+            store.truncatePrefix(next - RETAINED_ENTRIES);
         }
         return next;
     }

@@ -1,6 +1,6 @@
 package dev.huck.bench.parts;
 
-import dev.huck.bench.baseline.Scratch;
+import dev.huck.bench.baseline.ScratchFolder;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
@@ -25,15 +25,15 @@ public class LogReadBenchmark {
     @Param({"HIGH", "MEDIUM", "LOW"})
     public Durability durability = Durability.HIGH;
 
-    private Scratch scratch;
+    private ScratchFolder scratch;
     private LogStore store;
 
     /** Opens a log store and fills it with entries. */
     @Setup
     public void fill() throws IOException {
-        scratch = Folders.empty();
-        store = Folders.log(log, scratch, durability);
-        List<byte[]> payloads = Sets.entries();
+        scratch = BenchmarkFolders.createEmpty();
+        store = BenchmarkFolders.openLog(log, scratch, durability);
+        List<byte[]> payloads = SetWorkload.entries();
         for (int i = 0; i < payloads.size(); i++) {
             store.append(List.of(new LogEntry(i + 1, 1, payloads.get(i))));
         }
@@ -42,7 +42,7 @@ public class LogReadBenchmark {
 
     /** Reads all log entries. */
     @Benchmark
-    @OperationsPerInvocation(Sets.KEYS)
+    @OperationsPerInvocation(SetWorkload.KEYS)
     public long read() throws IOException {
         return store.read(1, entry -> true);
     }

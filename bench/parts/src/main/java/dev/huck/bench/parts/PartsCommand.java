@@ -1,7 +1,7 @@
 package dev.huck.bench.parts;
 
-import dev.huck.bench.cluster.Machine;
-import dev.huck.bench.report.Home;
+import dev.huck.bench.cluster.BenchmarkHost;
+import dev.huck.bench.report.ProjectPaths;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -83,20 +83,20 @@ public final class PartsCommand implements Callable<Integer> {
             System.err.println("huck-bench: no benchmark's name matches " + pattern);
             return 1;
         }
-        Path folder = Home.RESULTS.resolve(Machine.commit(Home.FOLDER));
+        Path folder = ProjectPaths.RESULTS.resolve(BenchmarkHost.commit(ProjectPaths.FOLDER));
         Files.createDirectories(folder);
         Path json = folder.resolve("parts.json");
         Path text = folder.resolve("parts.log");
         List<RunResult> results = new ArrayList<>();
-        boolean counts = countsCycles();
-        if (!counts) {
+        boolean hasCounters = hasCpuCounters();
+        if (!hasCounters) {
             System.out.println("SKIPPED processor counters: no 'perf' that could read them");
         }
         try (PrintStream log = new PrintStream(Files.newOutputStream(text), true, StandardCharsets.UTF_8)) {
             OutputFormat format = OutputFormatFactory.createFormatInstance(log, VerboseMode.NORMAL);
             System.out.printf("| %-34s | ns | ± | bytes |%n|---|---|---|---|%n", "a command in");
             for (String benchmark : benchmarks) {
-                for (RunResult result : new Runner(options(benchmark, counts), format).run()) {
+                for (RunResult result : new Runner(options(benchmark, hasCounters), format).run()) {
                     results.add(result);
                     print(result);
                 }
@@ -115,12 +115,12 @@ public final class PartsCommand implements Callable<Integer> {
     /**
      * Whether {@code perf} can read hardware counters such as cycles and cache misses; most virtual machines have none.
      */
-    private static boolean countsCycles() {
-        return Machine.firstLine("perf", "stat", "--log-fd", "1", "-x", ",", "-e", "cycles", "true")
+    private static boolean hasCpuCounters() {
+        return BenchmarkHost.firstOutputLine("perf", "stat", "--log-fd", "1", "-x", ",", "-e", "cycles", "true")
                 .matches("\\d+,.*");
     }
 
-    private Options options(String benchmark, boolean counts) throws IOException {
+    private Options options(String benchmark, boolean hasCounters) throws IOException {
         ChainedOptionsBuilder options = new OptionsBuilder()
                 .include("^" + Pattern.quote(benchmark) + "$")
                 .mode(Mode.AverageTime)
@@ -132,8 +132,8 @@ public final class PartsCommand implements Callable<Integer> {
                 .warmupTime(TimeValue.seconds(full ? 2 : 1))
                 .measurementIterations(8)
                 .measurementTime(TimeValue.milliseconds(full ? 2_000 : 500))
-                .jvmArgsAppend(Flags.all());
-        return (counts ? options.addProfiler(LinuxPerfNormProfiler.class) : options).build();
+                .jvmArgsAppend(ForkedJvmFlags.all());
+        return (hasCounters ? options.addProfiler(LinuxPerfNormProfiler.class) : options).build();
     }
 
     private static void print(RunResult result) {

@@ -1,6 +1,6 @@
 package dev.huck.bench.parts;
 
-import dev.huck.raft.core.consensus.Event;
+import dev.huck.raft.core.consensus.RaftEvent;
 import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.OperationsPerInvocation;
 import org.openjdk.jmh.annotations.Scope;
@@ -12,12 +12,12 @@ import org.openjdk.jmh.annotations.State;
  */
 @State(Scope.Thread)
 public class ReadIndexBenchmark {
-    private final Surroundings surroundings = Surroundings.ofLeader();
+    private final RaftCoreHarness surroundings = RaftCoreHarness.ofLeader();
 
     /** Confirms leadership for a single read. */
     @Benchmark
     public long alone() {
-        surroundings.run(new Event.Read(1));
+        surroundings.run(new RaftEvent.Read(1));
         return surroundings.readsReady();
     }
 
@@ -25,12 +25,12 @@ public class ReadIndexBenchmark {
      * Confirms leadership once for a batch of reads, as for reads that arrive while a heartbeat round is in progress.
      */
     @Benchmark
-    @OperationsPerInvocation(Sets.TOGETHER)
+    @OperationsPerInvocation(SetWorkload.BATCH_SIZE)
     public long shared() {
-        for (int i = 0; i < Sets.TOGETHER; i++) {
-            surroundings.add(new Event.Read(i));
+        for (int i = 0; i < SetWorkload.BATCH_SIZE; i++) {
+            surroundings.enqueue(new RaftEvent.Read(i));
         }
-        surroundings.settle();
+        surroundings.runUntilIdle();
         return surroundings.readsReady();
     }
 }

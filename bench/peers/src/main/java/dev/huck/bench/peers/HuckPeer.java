@@ -17,39 +17,39 @@ import java.io.DataInput;
 import java.io.IOException;
 
 /** A Huck node embedded as the README shows, with default options except for the log store. */
-final class HuckPeer implements Peer {
+final class HuckPeer implements EmbeddedRaftPeer {
     private final int members;
     private final Node node;
     private final Client client;
 
-    HuckPeer(String backend, Seat seat, Sum sum) {
-        members = seat.ports().size();
+    HuckPeer(String backend, PeerNodeConfig config, ReplicatedCounter sum) {
+        members = config.ports().size();
         Options.Builder options = Options.builder()
-                .directory(seat.folder())
-                .address(seat.address())
+                .directory(config.folder())
+                .address(config.address())
                 .backend(backend)
                 .durability(Durability.HIGH);
-        if (seat.number() > 0) {
-            options.join(seat.addresses().get(0));
+        if (config.number() > 0) {
+            options.join(config.addresses().get(0));
         }
-        node = Node.open(options.build(), () -> new Adder(sum));
+        node = Node.open(options.build(), () -> new CounterStateMachine(sum));
         client = node.client();
     }
 
     @Override
-    public boolean leads() {
+    public boolean isLeader() {
         NodeStatus status = node.status();
         return status.role() == Role.LEADER
                 && status.members().stream().filter(MemberInfo::voter).count() == members;
     }
 
     @Override
-    public void submit(byte[] command, Answer answer) {
+    public void submit(byte[] command, CommandCallback answer) {
         client.send("add", command)
-                .thenAccept(result -> answer.arrived(result instanceof Result.Error error ? error.message() : null));
+                .thenAccept(result -> answer.onComplete(result instanceof Result.Error error ? error.message() : null));
     }
 
-    private record Adder(Sum sum) implements Machine {
+    private record CounterStateMachine(ReplicatedCounter sum) implements Machine {
         @Override
         public void command(Applier applier, Command command) {
             applier.write(context -> sum.add(command.buffer(0)), Reply::integer);

@@ -36,7 +36,9 @@ final class MicroRaftKryo {
         Kryo kryo = new Kryo() {
             @Override
             public Serializer<?> getDefaultSerializer(Class type) {
-                return Collection.class.isAssignableFrom(type) ? new Lists() : super.getDefaultSerializer(type);
+                return Collection.class.isAssignableFrom(type)
+                        ? new ArrayListSerializer()
+                        : super.getDefaultSerializer(type);
             }
         };
         kryo.setRegistrationRequired(false);
@@ -64,7 +66,7 @@ final class MicroRaftKryo {
     }
 
     /** Reads every collection as an {@code ArrayList}, because Kryo can't fill MicroRaft's immutable collections. */
-    private static final class Lists extends CollectionSerializer<Collection<?>> {
+    private static final class ArrayListSerializer extends CollectionSerializer<Collection<?>> {
         @Override
         protected Collection<?> create(Kryo kryo, Input input, Class<? extends Collection<?>> type, int size) {
             return new ArrayList<>(size);

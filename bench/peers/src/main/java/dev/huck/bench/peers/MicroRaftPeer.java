@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
  * <p>MicroRaft ships no transport and no serializer: see {@link MicroRaftTransport}. Its configuration guide suggests
  * no change to the defaults for this load: up to 5,000 pending entries, and 1,000 entries per message.
  */
-final class MicroRaftPeer implements Peer {
+final class MicroRaftPeer implements EmbeddedRaftPeer {
     private final MicroRaftEndpoint self;
     private final RaftNode node;
 
-    MicroRaftPeer(boolean durable, Seat seat, Sum sum) {
-        List<RaftEndpoint> members = IntStream.range(0, seat.ports().size())
+    MicroRaftPeer(boolean durable, PeerNodeConfig config, ReplicatedCounter sum) {
+        List<RaftEndpoint> members = IntStream.range(0, config.ports().size())
                 .<RaftEndpoint>mapToObj(MicroRaftEndpoint::new)
                 .toList();
-        self = new MicroRaftEndpoint(seat.number());
-        MicroRaftTransport transport = new MicroRaftTransport(seat.ports());
+        self = new MicroRaftEndpoint(config.number());
+        MicroRaftTransport transport = new MicroRaftTransport(config.ports());
         DefaultRaftModelFactory models = new DefaultRaftModelFactory();
         RaftNodeBuilder builder = RaftNode.newBuilder()
                 .setGroupId("bench")
@@ -37,28 +37,28 @@ final class MicroRaftPeer implements Peer {
                 .setInitialGroupMembers(members)
                 .setTransport(transport)
                 .setModelFactory(models)
-                .setStateMachine(new Adder(sum));
+                .setStateMachine(new CounterStateMachine(sum));
         if (durable) {
             builder.setStore(RaftSqliteStore.create(
-                    seat.folder().resolve("raft.db").toFile(), models, new MicroRaftSerializer()));
+                    config.folder().resolve("raft.db").toFile(), models, new MicroRaftSerializer()));
         }
         node = builder.build();
-        transport.listen(seat.ports().get(seat.number()), node);
+        transport.listen(config.ports().get(config.number()), node);
         node.start().join();
     }
 
     @Override
-    public boolean leads() {
+    public boolean isLeader() {
         return self.equals(node.getTerm().getLeaderEndpoint());
     }
 
     @Override
-    public void submit(byte[] command, Answer answer) {
+    public void submit(byte[] command, CommandCallback answer) {
         CompletionStage<?> done = node.replicate(command);
-        done.whenComplete((result, failure) -> answer.arrived(failure == null ? null : failure.toString()));
+        done.whenComplete((result, failure) -> answer.onComplete(failure == null ? null : failure.toString()));
     }
 
-    private record Adder(Sum sum) implements StateMachine {
+    private record CounterStateMachine(ReplicatedCounter sum) implements StateMachine {
         private static final byte[] NOTHING = {};
 
         @Override

@@ -20,36 +20,36 @@ final class MicroRaftSerializer implements RaftStoreSerializer {
 
     @Override
     public Serializer<RaftGroupMembersView> raftGroupMembersViewSerializer() {
-        return new Any<>();
+        return new KryoSerializer<>();
     }
 
     @Override
     public Serializer<RaftEndpoint> raftEndpointSerializer() {
-        return new Any<>();
+        return new KryoSerializer<>();
     }
 
     @Override
     public Serializer<LogEntry> logEntrySerializer() {
-        return new Any<>();
+        return new KryoSerializer<>();
     }
 
     @Override
     public Serializer<SnapshotChunk> snapshotChunkSerializer() {
-        return new Any<>();
+        return new KryoSerializer<>();
     }
 
     @Override
     public Serializer<RaftEndpointPersistentState> raftEndpointPersistentStateSerializer() {
-        return new Any<>();
+        return new KryoSerializer<>();
     }
 
     @Override
     public Serializer<RaftTermPersistentState> raftTermPersistentState() {
-        return new Any<>();
+        return new KryoSerializer<>();
     }
 
     /** Serializes any object with Kryo. Called only on the node's thread. */
-    private final class Any<T> implements Serializer<T> {
+    private final class KryoSerializer<T> implements Serializer<T> {
         @Override
         public byte[] serialize(T element) {
             output.reset();

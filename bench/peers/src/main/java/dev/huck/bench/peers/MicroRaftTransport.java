@@ -64,7 +64,7 @@ final class MicroRaftTransport implements Transport {
                         channel.pipeline()
                                 .addLast(new LengthFieldBasedFrameDecoder(
                                         Integer.MAX_VALUE, 0, LENGTH_BYTES, 0, LENGTH_BYTES))
-                                .addLast(new Reader(node));
+                                .addLast(new MessageDecoder(node));
                     }
                 })
                 .bind(InetAddress.getLoopbackAddress(), port)
@@ -87,7 +87,7 @@ final class MicroRaftTransport implements Transport {
         return new Bootstrap()
                 .group(threads)
                 .channel(EPOLL ? EpollSocketChannel.class : NioSocketChannel.class)
-                .handler(new Writer())
+                .handler(new MessageEncoder())
                 .connect(InetAddress.getLoopbackAddress(), ports.get(number));
     }
 
@@ -96,7 +96,7 @@ final class MicroRaftTransport implements Transport {
         return true;
     }
 
-    private static final class Writer extends MessageToByteEncoder<RaftMessage> {
+    private static final class MessageEncoder extends MessageToByteEncoder<RaftMessage> {
         private final Kryo kryo = MicroRaftKryo.create();
         private final Output output = new Output(BUFFER, -1);
 
@@ -108,11 +108,11 @@ final class MicroRaftTransport implements Transport {
         }
     }
 
-    private static final class Reader extends SimpleChannelInboundHandler<ByteBuf> {
+    private static final class MessageDecoder extends SimpleChannelInboundHandler<ByteBuf> {
         private final Kryo kryo = MicroRaftKryo.create();
         private final RaftNode node;
 
-        Reader(RaftNode node) {
+        MessageDecoder(RaftNode node) {
             this.node = node;
         }
 

@@ -1,8 +1,8 @@
 package dev.huck.bench.peers;
 
-import dev.huck.bench.baseline.Scratch;
-import dev.huck.bench.cluster.Machine;
-import dev.huck.bench.report.Home;
+import dev.huck.bench.baseline.ScratchFolder;
+import dev.huck.bench.cluster.BenchmarkHost;
+import dev.huck.bench.report.ProjectPaths;
 import dev.huck.harness.ChildProcesses;
 import java.io.File;
 import java.io.IOException;
@@ -70,7 +70,7 @@ public final class PeersCommand implements Callable<Integer> {
     @Option(
             names = "--dir",
             description = "where the nodes write, in a subfolder 'run' that is deleted (default: target/bench-peers)")
-    private Path directory = Home.FOLDER.resolve(Path.of("target", "bench-peers"));
+    private Path directory = ProjectPaths.FOLDER.resolve(Path.of("target", "bench-peers"));
 
     @Spec
     private CommandSpec spec = CommandSpec.create();
@@ -86,35 +86,35 @@ public final class PeersCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        List<Library> libraries = Arrays.stream(Library.values())
+        List<RaftLibrary> libraries = Arrays.stream(RaftLibrary.values())
                 .filter(library -> only.stream().anyMatch(library.toString()::startsWith))
                 .toList();
         if (libraries.isEmpty()) {
             throw new ParameterException(
-                    spec.commandLine(), "no library matches " + only + "; there are " + List.of(Library.values()));
+                    spec.commandLine(), "no library matches " + only + "; there are " + List.of(RaftLibrary.values()));
         }
-        String commit = Machine.commit(Home.FOLDER);
-        Map<String, String> about = Machine.describe(Home.FOLDER);
+        String commit = BenchmarkHost.commit(ProjectPaths.FOLDER);
+        Map<String, String> about = BenchmarkHost.describe(ProjectPaths.FOLDER);
         about.put("commit", commit);
         about.put("libraries", versions());
         about.put(
                 "flags of each JVM",
                 String.join(" ", ManagementFactory.getRuntimeMXBean().getInputArguments()));
-        PeersReport report = new PeersReport(about);
+        LibraryComparisonReport report = new LibraryComparisonReport(about);
         int failures = 0;
         for (int round = 1; round <= (rounds != null ? rounds : quick ? 1 : 5); round++) {
-            for (Library library : libraries) {
+            for (RaftLibrary library : libraries) {
                 try {
                     measure(round, library, report);
                 } catch (IOException e) {
                     failures++;
                     String failure = "round " + round + ", " + library + ": " + e.getMessage();
                     System.err.println(failure);
-                    report.failed(failure);
+                    report.addFailure(failure);
                 }
             }
         }
-        Path file = Home.RESULTS.resolve(Path.of(commit, "peers.md"));
+        Path file = ProjectPaths.RESULTS.resolve(Path.of(commit, "peers.md"));
         Files.createDirectories(file.getParent());
         Files.writeString(file, report.markdown());
         System.out.print(report.markdown());
@@ -135,15 +135,15 @@ public final class PeersCommand implements Callable<Integer> {
     /**
      * Measures one cluster. The load with the most commands in flight runs first, because it warms up the JVMs fastest.
      */
-    private void measure(int round, Library library, PeersReport report) throws IOException {
+    private void measure(int round, RaftLibrary library, LibraryComparisonReport report) throws IOException {
         Path run = directory.toAbsolutePath().resolve("run"); // The folder is deleted after the measurement.
-        try (ChildProcesses children = new ChildProcesses(new Scratch(run));
-                PeerCluster cluster = new PeerCluster(children, run, library)) {
+        try (ChildProcesses children = new ChildProcesses(new ScratchFolder(run));
+                RaftLibraryCluster cluster = new RaftLibraryCluster(children, run, library)) {
             List<Integer> loads = outstanding.stream().sorted((a, b) -> b - a).toList();
             cluster.load(loads.get(0), Duration.ofSeconds(settling != null ? settling : quick ? 10 : 30));
             for (int load : loads) {
-                Measured measured = cluster.load(load, Duration.ofSeconds(seconds));
-                cluster.check();
+                ClusterMeasurement measured = cluster.load(load, Duration.ofSeconds(seconds));
+                cluster.verifyAppliedOnce();
                 report.add(round, load, library, measured);
                 System.err.printf(
                         "round %d, %s, %,d outstanding: %,.0f a second%n", round, library, load, measured.perSecond());

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #tune} has the settings that differ from the defaults. Two options stay off: {@code unsafe-flush}, which
  * does not wait for the disk, and {@code async-flush}, which treats data written during a sync as synced.
  */
-final class RatisPeer implements Peer {
+final class RatisPeer implements EmbeddedRaftPeer {
     private static final int OUTSTANDING_APPENDS = 128;
 
     private final RaftGroupId group = RaftGroupId.valueOf(new UUID(0, 1));
@@ -43,23 +43,23 @@ final class RatisPeer implements Peer {
     private final RaftServer server;
     private final RaftClientAsynchronousProtocol leader;
 
-    RatisPeer(Seat seat, Sum sum) throws IOException {
-        List<RaftPeer> peers = IntStream.range(0, seat.ports().size())
+    RatisPeer(PeerNodeConfig config, ReplicatedCounter sum) throws IOException {
+        List<RaftPeer> peers = IntStream.range(0, config.ports().size())
                 .mapToObj(i -> RaftPeer.newBuilder()
                         .setId("n" + i)
-                        .setAddress(seat.addresses().get(i))
+                        .setAddress(config.addresses().get(i))
                         .build())
                 .toList();
-        self = peers.get(seat.number()).getId();
+        self = peers.get(config.number()).getId();
         RaftProperties properties = new RaftProperties();
-        RaftServerConfigKeys.setStorageDir(properties, List.of(seat.folder().toFile()));
-        GrpcConfigKeys.Server.setPort(properties, seat.ports().get(seat.number()));
+        RaftServerConfigKeys.setStorageDir(properties, List.of(config.folder().toFile()));
+        GrpcConfigKeys.Server.setPort(properties, config.ports().get(config.number()));
         tune(properties);
         server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(RaftGroup.valueOf(group, peers))
                 .setProperties(properties)
-                .setStateMachine(new Adder(sum))
+                .setStateMachine(new CounterStateMachine(sum))
                 .build();
         server.start();
         // Submitting through the server object would make the caller wait for another thread on each command.
@@ -78,7 +78,7 @@ final class RatisPeer implements Peer {
     }
 
     @Override
-    public boolean leads() {
+    public boolean isLeader() {
         try {
             return server.getDivision(group).getInfo().isLeaderReady();
         } catch (IOException e) {
@@ -87,7 +87,7 @@ final class RatisPeer implements Peer {
     }
 
     @Override
-    public void submit(byte[] command, Answer answer) {
+    public void submit(byte[] command, CommandCallback answer) {
         try {
             leader.submitClientRequestAsync(RaftClientRequest.newBuilder()
                             .setClientId(client)
@@ -97,9 +97,9 @@ final class RatisPeer implements Peer {
                             .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
                             .setType(RaftClientRequest.writeRequestType())
                             .build())
-                    .whenComplete((reply, failure) -> answer.arrived(failure(reply, failure)));
+                    .whenComplete((reply, failure) -> answer.onComplete(failure(reply, failure)));
         } catch (IOException e) {
-            answer.arrived(e.toString());
+            answer.onComplete(e.toString());
         }
     }
 
@@ -110,10 +110,10 @@ final class RatisPeer implements Peer {
         return reply.isSuccess() ? null : String.valueOf(reply.getException());
     }
 
-    private static final class Adder extends BaseStateMachine {
-        private final Sum sum;
+    private static final class CounterStateMachine extends BaseStateMachine {
+        private final ReplicatedCounter sum;
 
-        Adder(Sum sum) {
+        CounterStateMachine(ReplicatedCounter sum) {
             this.sum = sum;
         }
 

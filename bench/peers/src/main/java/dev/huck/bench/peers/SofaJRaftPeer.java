@@ -19,18 +19,18 @@ import java.nio.ByteBuffer;
  * throughput. Both keep their defaults here: batches of 128 and 512 were no faster than batches of 32, and 1,024
  * commands do not fill the buffers.
  */
-final class SofaJRaftPeer implements Peer {
+final class SofaJRaftPeer implements EmbeddedRaftPeer {
     private final Node node;
 
-    SofaJRaftPeer(Seat seat, Sum sum) {
+    SofaJRaftPeer(PeerNodeConfig config, ReplicatedCounter sum) {
         System.setProperty("sofa.middleware.log.disable", "true"); // Bolt's logging needs an older Logback.
         NodeOptions options = new NodeOptions();
-        options.setInitialConf(JRaftUtils.getConfiguration(String.join(",", seat.addresses())));
-        options.setFsm(new Adder(sum));
-        options.setLogUri(seat.folder().resolve("log").toString());
-        options.setRaftMetaUri(seat.folder().resolve("meta").toString());
+        options.setInitialConf(JRaftUtils.getConfiguration(String.join(",", config.addresses())));
+        options.setFsm(new CounterStateMachine(sum));
+        options.setLogUri(config.folder().resolve("log").toString());
+        options.setRaftMetaUri(config.folder().resolve("meta").toString());
         tune(options.getRaftOptions());
-        node = new RaftGroupService("bench", JRaftUtils.getPeerId(seat.address()), options).start();
+        node = new RaftGroupService("bench", JRaftUtils.getPeerId(config.address()), options).start();
     }
 
     private static void tune(RaftOptions options) {
@@ -41,20 +41,20 @@ final class SofaJRaftPeer implements Peer {
     }
 
     @Override
-    public boolean leads() {
+    public boolean isLeader() {
         return node.isLeader();
     }
 
     @Override
-    public void submit(byte[] command, Answer answer) {
+    public void submit(byte[] command, CommandCallback answer) {
         node.apply(new Task(
-                ByteBuffer.wrap(command), status -> answer.arrived(status.isOk() ? null : status.getErrorMsg())));
+                ByteBuffer.wrap(command), status -> answer.onComplete(status.isOk() ? null : status.getErrorMsg())));
     }
 
-    private static final class Adder extends StateMachineAdapter {
-        private final Sum sum;
+    private static final class CounterStateMachine extends StateMachineAdapter {
+        private final ReplicatedCounter sum;
 
-        Adder(Sum sum) {
+        CounterStateMachine(ReplicatedCounter sum) {
             this.sum = sum;
         }
 

@@ -9,9 +9,9 @@ import java.nio.charset.StandardCharsets;
  * Reads a listpack, the compact encoding that Redis uses for streams since 5.0 and for other collections since 7.0.
  * Each element ends with its own length, for reading backwards.
  */
-final class Listpack extends Packed {
+final class Listpack extends PackedElementReader {
     /** The element count in the header if the real count does not fit into 16 bits. */
-    static final int MANY = 0xffff;
+    static final int UNKNOWN_COUNT = 0xffff;
 
     private static final int HEADER = 6;
     private static final int LONG_STRING = 0xf0;
@@ -29,7 +29,7 @@ final class Listpack extends Packed {
     @Override
     boolean hasNext() throws RdbException {
         boolean isEnd = isAtEnd();
-        check(!isEnd || seen == count || count == MANY);
+        check(!isEnd || seen == count || count == UNKNOWN_COUNT);
         return !isEnd;
     }
 
@@ -37,12 +37,12 @@ final class Listpack extends Packed {
     byte[] read() throws RdbException {
         seen++;
         int start = position();
-        byte[] element = content(one());
+        byte[] element = content(readByte());
         int length = position() - start;
         int width = widthOfLength(length);
         // Redis 7 sometimes starts the trailing length with a redundant zero byte, which newer servers omit.
         boolean mayBeShorter = length >>> (7 * (width - 1)) == 0 && width > 1;
-        skip(one() != 0 && mayBeShorter ? width - 2 : width - 1);
+        skip(readByte() != 0 && mayBeShorter ? width - 2 : width - 1);
         return element;
     }
 
@@ -52,9 +52,9 @@ final class Listpack extends Packed {
         } else if (form < 0xc0) {
             return take(form & 0x3f);
         } else if (form < 0xe0) {
-            return RdbInput.digits((form << 8 | one()) << 19 >> 19); // The element is a signed 13-bit integer.
+            return RdbInput.digits((form << 8 | readByte()) << 19 >> 19); // The element is a signed 13-bit integer.
         } else if (form < LONG_STRING) {
-            return take((form & 0x0f) << 8 | one());
+            return take((form & 0x0f) << 8 | readByte());
         } else if (form == LONG_STRING) {
             return take(unsigned(4));
         }
@@ -89,7 +89,7 @@ final class Listpack extends Packed {
     }
 
     /** Encodes elements as a listpack. */
-    static final class Builder {
+    static final class ListpackBuilder {
         private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         private final RdbOutput out = new RdbOutput(bytes);
         private int count;
@@ -97,12 +97,12 @@ final class Listpack extends Packed {
         void number(long number) {
             int start = bytes.size();
             if (number >= 0 && number < 0x80) {
-                out.next((int) number);
+                out.writeByte((int) number);
             } else if (number == (short) number) {
-                out.next(LONG_STRING + 1);
+                out.writeByte(LONG_STRING + 1);
                 out.littleEndian(number, Short.BYTES);
             } else {
-                out.next(BITS_64);
+                out.writeByte(BITS_64);
                 out.littleEndian(number, Long.BYTES);
             }
             end(start);
@@ -111,9 +111,9 @@ final class Listpack extends Packed {
         void string(byte[] string) {
             int start = bytes.size();
             if (string.length < 0x40) {
-                out.next(0x80 | string.length);
+                out.writeByte(0x80 | string.length);
             } else {
-                out.next(LONG_STRING);
+                out.writeByte(LONG_STRING);
                 out.littleEndian(string.length, Integer.BYTES);
             }
             bytes.writeBytes(string);
@@ -124,7 +124,7 @@ final class Listpack extends Packed {
             int length = bytes.size() - start;
             int width = widthOfLength(length);
             for (int i = width - 1; i >= 0; i--) {
-                out.next((length >> (7 * i) & 0x7f) | (i == width - 1 ? 0 : 0x80));
+                out.writeByte((length >> (7 * i) & 0x7f) | (i == width - 1 ? 0 : 0x80));
             }
             count++;
         }
@@ -134,7 +134,7 @@ final class Listpack extends Packed {
             return ByteBuffer.allocate(length)
                     .order(ByteOrder.LITTLE_ENDIAN)
                     .putInt(length)
-                    .putShort((short) Math.min(count, MANY))
+                    .putShort((short) Math.min(count, UNKNOWN_COUNT))
                     .put(bytes.toByteArray())
                     .put((byte) END)
                     .array();

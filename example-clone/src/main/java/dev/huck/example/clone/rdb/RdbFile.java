@@ -18,9 +18,9 @@ public final class RdbFile {
     private static final Pattern HEADER = Pattern.compile("(?:REDIS|VALKEY)(\\d+)");
     private static final int HEADER_LENGTH = 9;
     /** The RDB version of Redis 8.8, the newest that can be read. */
-    private static final int NEWEST = 14;
+    private static final int MAX_REDIS_VERSION = 14;
     /** The RDB version of Valkey 9. */
-    private static final int VALKEY = 80;
+    private static final int VALKEY_VERSION = 80;
 
     private static final int FIRST_WITH_CHECKSUM = 5;
 
@@ -30,7 +30,7 @@ public final class RdbFile {
     private static final int MODULE = 247;
     private static final int IDLE = 248;
     private static final int FREQUENCY = 249;
-    private static final int NOTE = 250;
+    private static final int AUX = 250;
     private static final int SIZES = 251;
     private static final int DEADLINE = 252;
     private static final int DEADLINE_IN_SECONDS = 253;
@@ -38,9 +38,9 @@ public final class RdbFile {
     private static final int END = 255;
 
     /** Receives the contents of an RDB file while the file is read. */
-    public interface Sink extends ValueSink {
+    public interface RdbFileSink extends RdbValueSink {
         /** Receives an auxiliary field that describes the server, such as {@code redis-ver}. */
-        void note(String name, String value) throws IOException;
+        void auxField(String name, String value) throws IOException;
 
         /** Receives the source code of a function library. */
         void library(byte[] source) throws IOException;
@@ -55,31 +55,31 @@ public final class RdbFile {
     private RdbFile() {}
 
     static boolean isKnown(int version) {
-        return version <= NEWEST || version == VALKEY;
+        return version <= MAX_REDIS_VERSION || version == VALKEY_VERSION;
     }
 
     /**
      * Reads an RDB file without reading past its end. The checksum is verified only after the sink has received all
      * data.
      */
-    public static void read(InputStream bytes, Sink sink) throws IOException {
+    public static void read(InputStream bytes, RdbFileSink sink) throws IOException {
         RdbInput in = new RdbInput(bytes);
         int version = version(in);
         int database = 0;
         long deadline = NO_DEADLINE;
-        for (int type = in.next(); type != END; type = in.next()) {
+        for (int type = in.readByte(); type != END; type = in.readByte()) {
             switch (type) {
                 case DATABASE -> database = database(in.count());
                 case DEADLINE -> deadline = Math.max(1, in.littleEndian(Long.BYTES));
                 case DEADLINE_IN_SECONDS -> deadline = Math.max(1, 1_000 * in.littleEndian(Integer.BYTES));
                 case RdbType.LIBRARY -> sink.library(in.string());
                 case EARLY_LIBRARY -> throw RdbException.unsupported("functions of a release candidate of Redis 7.0");
-                case MODULE -> throw ValueReader.module(in);
-                case FREQUENCY -> in.next();
+                case MODULE -> throw RdbValueReader.module(in);
+                case FREQUENCY -> in.readByte();
                 case IDLE -> skipNumbers(in, 1);
                 case SIZES -> skipNumbers(in, 2);
                 case SLOT -> skipNumbers(in, 3);
-                case NOTE -> sink.note(text(in.string()), text(in.string()));
+                case AUX -> sink.auxField(text(in.string()), text(in.string()));
                 default -> {
                     key(in, type, database, deadline, sink);
                     deadline = NO_DEADLINE;
@@ -120,15 +120,15 @@ public final class RdbFile {
         }
     }
 
-    private static void key(RdbInput in, int type, int database, long deadline, Sink sink) throws IOException {
+    private static void key(RdbInput in, int type, int database, long deadline, RdbFileSink sink) throws IOException {
         byte[] key = in.string();
         sink.begin(database, key, deadline);
         try {
-            new ValueReader(in, sink).read(type);
+            new RdbValueReader(in, sink).read(type);
         } catch (RdbException e) {
             throw e.at("key '" + text(key) + "' of database " + database);
         }
-        in.unlimit();
+        in.removeLimit();
         sink.end();
     }
 
@@ -138,19 +138,19 @@ public final class RdbFile {
     }
 
     /** Writes an RDB file. */
-    public static final class Writer {
+    public static final class RdbFileWriter {
         private final RdbOutput out;
         private int database = -1;
 
         /** Creates a writer and writes the file header. */
-        public Writer(OutputStream bytes) {
+        public RdbFileWriter(OutputStream bytes) {
             out = new RdbOutput(bytes);
             out.bytes(("REDIS00" + RdbOutput.VERSION).getBytes(StandardCharsets.US_ASCII), 0, HEADER_LENGTH);
         }
 
         /** Writes a function library. */
         public void library(byte[] source) {
-            out.next(RdbType.LIBRARY);
+            out.writeByte(RdbType.LIBRARY);
             out.string(source);
         }
 
@@ -158,21 +158,21 @@ public final class RdbFile {
         public RdbOutput key(int number, byte[] key, long deadline, int type) {
             if (number != database) {
                 database = number;
-                out.next(DATABASE);
+                out.writeByte(DATABASE);
                 out.number(number);
             }
             if (deadline != NO_DEADLINE) {
-                out.next(DEADLINE);
+                out.writeByte(DEADLINE);
                 out.littleEndian(deadline, Long.BYTES);
             }
-            out.next(type);
+            out.writeByte(type);
             out.string(key);
             return out;
         }
 
         /** Writes the end marker and the checksum. */
         public void finish() {
-            out.next(END);
+            out.writeByte(END);
             out.finish();
         }
     }

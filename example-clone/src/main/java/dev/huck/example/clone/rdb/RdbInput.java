@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
  */
 public final class RdbInput {
     /** The maximum length of a string, as in Redis. */
-    static final int LONGEST = 512 << 20;
+    static final int MAX_STRING_BYTES = 512 << 20;
 
     // Length encodings that are identified by the two highest bits of the first byte.
     private static final int SHORT = 0;
@@ -28,8 +28,8 @@ public final class RdbInput {
     private final InputStream in;
     private final Crc64 checksum = new Crc64();
     private long position;
-    private long room = Long.MAX_VALUE;
-    private long most = LONGEST;
+    private long remainingBudget = Long.MAX_VALUE;
+    private long maxBytes = MAX_STRING_BYTES;
 
     RdbInput(InputStream in) {
         this.in = in;
@@ -40,35 +40,35 @@ public final class RdbInput {
      * can expand to very many.
      */
     void limit() {
-        room = most + OVERHEAD;
+        remainingBudget = maxBytes + OVERHEAD;
     }
 
     /**
      * Limits the size of the data decoded from here on to the given number of bytes, at most the maximum string length.
      */
     void limit(long bytes) {
-        most = Math.min(LONGEST, bytes);
+        maxBytes = Math.min(MAX_STRING_BYTES, bytes);
         limit();
     }
 
-    void unlimit() {
-        room = Long.MAX_VALUE;
+    void removeLimit() {
+        remainingBudget = Long.MAX_VALUE;
     }
 
     /** Counts a decoded element toward the size limit, and returns the element. */
     public byte[] counted(byte[] element) throws RdbException {
-        room -= element.length + OVERHEAD;
-        if (room < 0) {
-            throw tooLarge(most);
+        remainingBudget -= element.length + OVERHEAD;
+        if (remainingBudget < 0) {
+            throw tooLarge(maxBytes);
         }
         return element;
     }
 
-    static RdbException tooLarge(long most) {
-        String why = most < LONGEST
+    static RdbException tooLarge(long maxBytes) {
+        String why = maxBytes < MAX_STRING_BYTES
                 ? ", as the heap (-Xmx) has no more room: start all nodes with a larger one"
                 : ": split it";
-        return RdbException.unsupported("a value that takes more than " + (most >> 20) + " MB in one piece" + why);
+        return RdbException.unsupported("a value that takes more than " + (maxBytes >> 20) + " MB in one piece" + why);
     }
 
     /** Returns the number of bytes read so far. */
@@ -81,7 +81,7 @@ public final class RdbInput {
     }
 
     /** Reads one unsigned byte. */
-    public int next() throws IOException {
+    public int readByte() throws IOException {
         int one = in.read();
         if (one < 0) {
             throw new EOFException();
@@ -109,21 +109,21 @@ public final class RdbInput {
     long bigEndian(int count) throws IOException {
         long number = 0;
         for (int i = 0; i < count; i++) {
-            number = number << Byte.SIZE | next();
+            number = number << Byte.SIZE | readByte();
         }
         return number;
     }
 
     /** Reads a length-encoded unsigned number of up to 64 bits. */
     long number() throws IOException {
-        return number(next());
+        return number(readByte());
     }
 
     private long number(int first) throws IOException {
         if (first >> 6 == SHORT) {
             return first;
         } else if (first >> 6 == MEDIUM) {
-            return (first & 0x3fL) << 8 | next();
+            return (first & 0x3fL) << 8 | readByte();
         } else if (first == BITS_32 || first == BITS_64) {
             return bigEndian(first == BITS_32 ? Integer.BYTES : Long.BYTES);
         }
@@ -141,7 +141,7 @@ public final class RdbInput {
 
     /** Reads a string in any encoding: raw, integer or compressed. */
     public byte[] string() throws IOException {
-        int first = next();
+        int first = readByte();
         if (first >> 6 != SPECIAL) {
             return bytes(length(number(first)));
         } else if (first < COMPRESSED) {
@@ -151,14 +151,14 @@ public final class RdbInput {
         }
         int compressed = length(number());
         int size = length(number());
-        if (size > room) {
-            throw tooLarge(most);
+        if (size > remainingBudget) {
+            throw tooLarge(maxBytes);
         }
-        return Lzf.expand(bytes(compressed), size);
+        return LzfDecompressor.expand(bytes(compressed), size);
     }
 
     private static int length(long length) throws RdbException {
-        if (length < 0 || length > LONGEST) {
+        if (length < 0 || length > MAX_STRING_BYTES) {
             throw RdbException.damaged("a string of " + Long.toUnsignedString(length) + " bytes");
         }
         return (int) length;

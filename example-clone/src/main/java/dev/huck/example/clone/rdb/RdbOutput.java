@@ -20,7 +20,7 @@ public final class RdbOutput {
     }
 
     /** Writes the lowest byte of a number. */
-    public void next(int one) {
+    public void writeByte(int one) {
         checksum.add(one);
         try {
             out.write(one);
@@ -40,27 +40,27 @@ public final class RdbOutput {
 
     void littleEndian(long number, int count) {
         for (int i = 0; i < count; i++) {
-            next((int) (number >> (Byte.SIZE * i)));
+            writeByte((int) (number >> (Byte.SIZE * i)));
         }
     }
 
     void bigEndian(long number, int count) {
         for (int i = count - 1; i >= 0; i--) {
-            next((int) (number >> (Byte.SIZE * i)));
+            writeByte((int) (number >> (Byte.SIZE * i)));
         }
     }
 
     /** Writes a length-encoded unsigned number of up to 64 bits. */
     public void number(long number) {
         if (number >>> 6 == 0) {
-            next((int) number);
+            writeByte((int) number);
         } else if (number >>> 14 == 0) {
             bigEndian(number | 1 << 14, Short.BYTES);
         } else if (number >>> 32 == 0) {
-            next(RdbInput.BITS_32);
+            writeByte(RdbInput.BITS_32);
             bigEndian(number, Integer.BYTES);
         } else {
-            next(RdbInput.BITS_64);
+            writeByte(RdbInput.BITS_64);
             bigEndian(number, Long.BYTES);
         }
     }

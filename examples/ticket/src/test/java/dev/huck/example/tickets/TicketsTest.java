@@ -31,7 +31,7 @@ class TicketsTest {
     }
 
     @Test
-    void eachNodeHasItsLogWhereTheClusterSays() {
+    void testClusterReportsEachNodesLogDirectory() {
         cluster.send("ticket");
         for (int number = 0; number < 3; number++) {
             assertTrue(Files.isDirectory(cluster.directory(number).resolve("log")));
@@ -39,7 +39,7 @@ class TicketsTest {
     }
 
     @Test
-    void aClusterThatWasNeverStartedHasNoDirectoryThatItCouldDelete() {
+    void unstartedTestClusterHasNoDirectory() {
         TestCluster never = TestCluster.of(1, Tickets::machine);
         assertThrows(IllegalStateException.class, () -> never.directory(0));
         never.close();

@@ -48,7 +48,7 @@ class UhahaReadmeIT {
     private static NodeProcess launch(int port, String... arguments) throws IOException {
         NodeProcess node = new NodeProcess(folder.resolve("output" + port), port, List.of(arguments))
                 .launcher("ticket")
-                .asTypedIn(folder);
+                .runVerbatimIn(folder);
         NODES.add(node);
         // Long timeouts keep the first node the leader, even on a busy computer.
         node.launch("--election-timeout-min", "10s", "--election-timeout-max", "20s");
@@ -76,7 +76,7 @@ class UhahaReadmeIT {
     }
 
     @Test
-    void ticketsGrow() {
+    void ticketNumbersIncreaseByOne() {
         String first = ask("TICKET");
         String second = ask("TICKET");
         assertTrue(first.matches(":\\d+\r\n"), first);
@@ -86,11 +86,11 @@ class UhahaReadmeIT {
     }
 
     @Test
-    void aNodeThatWasJustStartedIsAddedAndRemoved() throws Exception {
+    void newNodeCanBeAddedAndRemoved() throws Exception {
         int port = Ports.free();
         NodeProcess node = launch(port, "-n", "4", "-a", ":" + port);
         node.awaitListening();
-        assertEquals("$1\r\n1\r\n", ask("RAFT SERVER ADD 4 :" + port), node.complained());
+        assertEquals("$1\r\n1\r\n", ask("RAFT SERVER ADD 4 :" + port), node.stderr());
         assertEquals(ask("RAFT LEADER"), ask(port, "RAFT LEADER"));
         assertTrue(ask("RAFT SERVER LIST").startsWith("*4\r\n"));
         assertEquals("$1\r\n1\r\n", ask("RAFT SERVER REMOVE 4"));
@@ -98,7 +98,7 @@ class UhahaReadmeIT {
     }
 
     @Test
-    void aSnapshotHasAFileAndCanBeDownloaded() {
+    void snapshotHasFileAndCanBeDownloaded() {
         String id = ask("RAFT SNAPSHOT NOW").split("\r\n")[4];
         assertTrue(ask("RAFT SNAPSHOT LIST").contains(id));
         assertTrue(Files.isRegularFile(Path.of(ask("RAFT SNAPSHOT FILE " + id).split("\r\n")[1])));
@@ -123,7 +123,7 @@ class UhahaReadmeIT {
                 "ECHO hello | [$]5 hello",
                 "BARRIER | [+]OK",
             })
-    void builtInCommandsAnswer(String command, String reply) {
+    void builtInCommandsReplyAsInUhaha(String command, String reply) {
         String answer = ask(command).replace("\r\n", " ").strip();
         assertTrue(answer.matches("(?s)" + reply), answer);
     }

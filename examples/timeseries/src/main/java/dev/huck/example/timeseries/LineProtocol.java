@@ -32,6 +32,6 @@ public final class LineProtocol implements Protocol {
 
     @Override
     public ByteHandler connected(ByteConnection connection) {
-        return new LineHandler(connection);
+        return new LineProtocolHandler(connection);
     }
 }

@@ -17,7 +17,7 @@ final class Series {
     static final long SECOND = 1_000_000_000L;
 
     /** The blocks of points, in order of time. No block is empty. */
-    private final List<Points> blocks;
+    private final List<PointBlock> blocks;
     /** How long points are kept, in nanoseconds; 0 means forever. */
     private long retention;
 
@@ -25,7 +25,7 @@ final class Series {
         this(new ArrayList<>(), 0);
     }
 
-    private Series(List<Points> blocks, long retention) {
+    private Series(List<PointBlock> blocks, long retention) {
         this.blocks = blocks;
         this.retention = retention;
     }
@@ -36,21 +36,21 @@ final class Series {
     }
 
     void write(long time, double value) {
-        int at = Points.first(blocks.size(), each -> blocks.get(each).last() >= time);
+        int at = PointBlock.first(blocks.size(), each -> blocks.get(each).last() >= time);
         if (at == blocks.size()) {
-            if (at == 0 || blocks.get(at - 1).size() == Points.MOST) {
-                blocks.add(Points.NONE.with(time, value));
+            if (at == 0 || blocks.get(at - 1).size() == PointBlock.MAX_POINTS) {
+                blocks.add(PointBlock.EMPTY.with(time, value));
                 return;
             }
             at--;
         }
-        Points block = blocks.get(at).with(time, value);
-        if (block.size() <= Points.MOST) {
+        PointBlock block = blocks.get(at).with(time, value);
+        if (block.size() <= PointBlock.MAX_POINTS) {
             blocks.set(at, block);
         } else {
             int half = block.size() / 2;
-            blocks.set(at, block.part(0, half));
-            blocks.add(at + 1, block.part(half, block.size()));
+            blocks.set(at, block.slice(0, half));
+            blocks.add(at + 1, block.slice(half, block.size()));
         }
     }
 
@@ -76,22 +76,22 @@ final class Series {
     /**
      * Removes expired points, the oldest first.
      *
-     * @param most the maximum number of points to remove. It does not count blocks, because a node that has restored a
+     * @param limit the maximum number of points to remove. It does not count blocks, because a node that has restored a
      *     snapshot has different blocks
      * @return the number of points removed
      */
-    int removeExpired(ReadContext context, int most) {
+    int removeExpired(ReadContext context, int limit) {
         int removed = 0;
-        while (removed < most && !blocks.isEmpty()) {
-            Points oldest = blocks.get(0);
-            int expired = Math.min(most - removed, oldest.place(time -> !context.isPast(expiry(time))));
+        while (removed < limit && !blocks.isEmpty()) {
+            PointBlock oldest = blocks.get(0);
+            int expired = Math.min(limit - removed, oldest.firstIndexWhere(time -> !context.isPast(expiry(time))));
             if (expired == 0) {
                 break;
             }
             if (expired == oldest.size()) {
                 blocks.remove(0);
             } else {
-                blocks.set(0, oldest.part(expired, oldest.size()));
+                blocks.set(0, oldest.slice(expired, oldest.size()));
             }
             removed += expired;
         }
@@ -101,17 +101,17 @@ final class Series {
     /**
      * Returns the points of a time range, in blocks. Expired points are omitted, even if no tick has removed them yet.
      */
-    List<Points> between(long from, long to, ReadContext context) {
+    List<PointBlock> between(long from, long to, ReadContext context) {
         LongPredicate isShown = time -> time >= from && !context.isPast(expiry(time));
         LongPredicate isAfter = time -> time > to;
-        int first = Points.first(
+        int first = PointBlock.first(
                 blocks.size(), each -> isShown.test(blocks.get(each).last()));
-        int end = Points.first(
+        int end = PointBlock.first(
                 blocks.size(), each -> isAfter.test(blocks.get(each).first()));
-        List<Points> found = new ArrayList<>();
-        for (Points block : blocks.subList(Math.min(first, end), end)) {
-            int start = block.place(isShown);
-            Points part = block.part(start, Math.max(start, block.place(isAfter)));
+        List<PointBlock> found = new ArrayList<>();
+        for (PointBlock block : blocks.subList(Math.min(first, end), end)) {
+            int start = block.firstIndexWhere(isShown);
+            PointBlock part = block.slice(start, Math.max(start, block.firstIndexWhere(isAfter)));
             if (part.size() > 0) {
                 found.add(part);
             }
@@ -120,7 +120,7 @@ final class Series {
     }
 
     Map<String, Object> statistics(ReadContext context) {
-        List<Points> all = between(Long.MIN_VALUE, Long.MAX_VALUE, context);
+        List<PointBlock> all = between(Long.MIN_VALUE, Long.MAX_VALUE, context);
         Map<String, Object> lines = new LinkedHashMap<>();
         DoubleSummaryStatistics values = all.stream()
                 .flatMapToDouble(part -> DoubleStream.of(part.values()))
@@ -139,8 +139,8 @@ final class Series {
     /** Writes the series to a snapshot. Called on a {@link #copy}, while commands continue to run. */
     void writeTo(DataOutput out) throws IOException {
         out.writeLong(retention);
-        out.writeInt(blocks.stream().mapToInt(Points::size).sum());
-        for (Points block : blocks) {
+        out.writeInt(blocks.stream().mapToInt(PointBlock::size).sum());
+        for (PointBlock block : blocks) {
             for (int i = 0; i < block.size(); i++) {
                 out.writeLong(block.times()[i]);
                 out.writeDouble(block.values()[i]);
@@ -152,12 +152,14 @@ final class Series {
         Series series = new Series();
         series.retention = in.readLong();
         int size = in.readInt();
-        check(series.retention >= 0 && series.retention <= Arguments.LONGEST_SECONDS * SECOND && size >= 0);
+        check(series.retention >= 0
+                && series.retention <= TimeSeriesArguments.MAX_RETENTION_SECONDS * SECOND
+                && size >= 0);
         long last = -1;
         for (int i = 0; i < size; i++) {
             long time = in.readLong();
             double value = in.readDouble();
-            check(time > last && time <= Arguments.LAST_TIME && Double.isFinite(value));
+            check(time > last && time <= TimeSeriesArguments.MAX_TIME && Double.isFinite(value));
             series.write(time, value);
             last = time;
         }

@@ -23,7 +23,7 @@ import java.util.TreeMap;
 /** A state machine that stores measurements as series of points, each with a time and a value. */
 public class TimeSeries implements Machine {
     /** Limits the points that one tick removes, because client commands wait meanwhile. */
-    private static final int MOST_A_TICK = 10_000;
+    private static final int MAX_EXPIRED_PER_TICK = 10_000;
 
     /** Sorted by name, so that every node iterates over the series in the same order. */
     private final Map<String, Series> series = new TreeMap<>();
@@ -47,8 +47,8 @@ public class TimeSeries implements Machine {
             .write("retain", arity(2), this::retain, spec -> spec.keys(1, 1, 1)
                     .help("Sets how long points are kept. 0: forever.", "series", "seconds")
                     .check(command -> {
-                        Arguments.series(command, 0);
-                        Arguments.seconds(command, 1);
+                        TimeSeriesArguments.series(command, 0);
+                        TimeSeriesArguments.seconds(command, 1);
                     }))
             .read(
                     "stats",
@@ -71,7 +71,7 @@ public class TimeSeries implements Machine {
                     command.bytes(1),
                     ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now())));
         } else if (command.name().equals("query")
-                && !Query.of(command).patience().isZero()) {
+                && !RangeQuery.of(command).timeout().isZero()) {
             applier.writeOrWait(this::queryOrWait, command);
         } else {
             commands.dispatch(applier, command);
@@ -79,17 +79,17 @@ public class TimeSeries implements Machine {
     }
 
     private static void checkPoints(Command command) {
-        Arguments.series(command, 0);
+        TimeSeriesArguments.series(command, 0);
         for (int i = 1; i < command.count(); i += 2) {
-            Arguments.value(command, i);
-            Arguments.time(command, i + 1);
+            TimeSeriesArguments.value(command, i);
+            TimeSeriesArguments.time(command, i + 1);
         }
     }
 
     private void write(WriteContext context, Command command, Reply reply) {
         Series written = series.computeIfAbsent(command.string(0), none -> new Series());
         for (int i = 1; i < command.count(); i += 2) {
-            written.write(command.integer(i + 1), Arguments.value(command, i));
+            written.write(command.integer(i + 1), TimeSeriesArguments.value(command, i));
         }
         nextTick = Math.min(nextTick, written.nextExpiry());
         context.signalAll(command.bytes(0));
@@ -97,19 +97,19 @@ public class TimeSeries implements Machine {
     }
 
     private void query(ReadContext context, Command command, Reply reply) {
-        Query query = Query.of(command);
+        RangeQuery query = RangeQuery.of(command);
         reply(points(query, context), query.count(), reply);
     }
 
     private void queryOrWait(WriteContext context, Command command, Reply reply) {
-        Query query = Query.of(command);
-        List<Points> found = points(query, context);
-        if (!found.isEmpty() || !context.await(query.patience(), command.bytes(0))) {
+        RangeQuery query = RangeQuery.of(command);
+        List<PointBlock> found = points(query, context);
+        if (!found.isEmpty() || !context.await(query.timeout(), command.bytes(0))) {
             reply(found, query.count(), reply);
         }
     }
 
-    private List<Points> points(Query query, ReadContext context) {
+    private List<PointBlock> points(RangeQuery query, ReadContext context) {
         return find(query.series()).between(query.from(), query.to(), context);
     }
 
@@ -117,10 +117,10 @@ public class TimeSeries implements Machine {
         return series.getOrDefault(name, new Series());
     }
 
-    private static void reply(List<Points> found, long most, Reply reply) {
-        long left = Math.min(most, found.stream().mapToInt(Points::size).sum());
+    private static void reply(List<PointBlock> found, long limit, Reply reply) {
+        long left = Math.min(limit, found.stream().mapToInt(PointBlock::size).sum());
         reply.array((int) left);
-        for (Points part : found) {
+        for (PointBlock part : found) {
             for (int i = 0; i < part.size() && left > 0; i++) {
                 reply.array(2);
                 reply.integer(part.times()[i]);
@@ -156,7 +156,7 @@ public class TimeSeries implements Machine {
 
     @Override
     public void tick(WriteContext context) {
-        int left = MOST_A_TICK;
+        int left = MAX_EXPIRED_PER_TICK;
         for (Series each : series.values()) {
             left -= each.removeExpired(context, left);
         }

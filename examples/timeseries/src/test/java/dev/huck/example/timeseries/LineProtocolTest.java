@@ -23,11 +23,11 @@ class LineProtocolTest {
     private final LineProtocol protocol = new LineProtocol();
 
     /** A connection without a socket, which records the answers. */
-    private static final class Connection implements ByteConnection {
+    private static final class FakeConnection implements ByteConnection {
         private final LinkedBlockingQueue<String> answers = new LinkedBlockingQueue<>();
         private final Client client;
 
-        Connection(Client client) {
+        FakeConnection(Client client) {
             this.client = client;
         }
 
@@ -73,18 +73,18 @@ class LineProtocolTest {
     @ParameterizedTest
     @CsvSource({"p,UNDECIDED", "put,UNDECIDED", "'put ',YES", "put a 1,YES", "PUT /a,NO", "ping,NO", "*1,NO", "puts,NO"
     })
-    void isKnownByItsFirstBytes(String start, Match match) {
+    void protocolIsRecognizedByItsFirstBytes(String start, Match match) {
         assertEquals(match, protocol.match(bytes(start)));
     }
 
     /** The input is split at random positions, as the network may split it. */
     @Test
-    void answersEachLineInOrder(@TempDir Path folder) throws Exception {
+    void handlerAnswersEachLineInOrder(@TempDir Path folder) throws Exception {
         String lines = "put a 1 10\nput a 2 20\r\nput a\nhello\n\nput a x 30\nput a 3 30\nput a 4";
         try (SoloNode node = new SoloNode(folder, TimeSeries::new);
                 Client client = node.client()) {
             Random random = new Random(1);
-            Connection connection = new Connection(client);
+            FakeConnection connection = new FakeConnection(client);
             ByteHandler handler = protocol.connected(connection);
             for (int at = 0; at < lines.length(); ) {
                 int end = Math.min(lines.length(), at + 1 + random.nextInt(20));

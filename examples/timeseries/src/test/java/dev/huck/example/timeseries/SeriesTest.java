@@ -17,7 +17,7 @@ class SeriesTest {
     private static final long HOUR = 3_600 * Series.SECOND;
 
     /** A read context with a fixed replicated time. */
-    private record At(long nanos) implements ReadContext {
+    private record FixedTimeContext(long nanos) implements ReadContext {
         @Override
         public long index() {
             return 1;
@@ -26,7 +26,7 @@ class SeriesTest {
 
     private static Map<Long, Double> between(Series series, long from, long to, long now) {
         Map<Long, Double> points = new TreeMap<>();
-        for (Points part : series.between(from, to, new At(now))) {
+        for (PointBlock part : series.between(from, to, new FixedTimeContext(now))) {
             for (int i = 0; i < part.size(); i++) {
                 points.put(part.times()[i], part.values()[i]);
             }
@@ -42,12 +42,12 @@ class SeriesTest {
 
     /** Most points arrive in order, some late, and some twice. */
     @Test
-    void keepsWhatASortedMapKeeps() {
+    void seriesMatchesSortedMapModel() {
         for (int seed = 0; seed < 20; seed++) {
             Random random = new Random(seed);
             TreeMap<Long, Double> points = new TreeMap<>();
             Series series = new Series();
-            series.retain(HOUR, new At(0));
+            series.retain(HOUR, new FixedTimeContext(0));
             long now = HOUR;
             for (int i = 0; i < 5_000; i++) {
                 now += random.nextLong(2 * Series.SECOND);
@@ -57,9 +57,9 @@ class SeriesTest {
                 if (random.nextInt(50) == 0) {
                     long second = now / Series.SECOND * Series.SECOND; // all points of one second expire together
                     Map<Long, Double> expired = points.headMap(second - HOUR);
-                    int most = random.nextInt(100);
-                    int removed = Math.min(most, expired.size());
-                    assertEquals(removed, series.removeExpired(new At(now), most), "seed " + seed);
+                    int limit = random.nextInt(100);
+                    int removed = Math.min(limit, expired.size());
+                    assertEquals(removed, series.removeExpired(new FixedTimeContext(now), limit), "seed " + seed);
                     expired.keySet().removeAll(List.copyOf(expired.keySet()).subList(0, removed));
                     long from = now - random.nextLong(2 * HOUR);
                     long to = from + random.nextLong(HOUR);

@@ -19,16 +19,16 @@ public final class HttpResources implements ResourceProvider {
 
     @Override
     public Map<String, Resource> open(Node node) {
-        Pulse pulse = new Pulse(node);
+        HttpTaskScheduler scheduler = new HttpTaskScheduler(node);
         Response description = description();
         Resource openApi = request -> CompletableFuture.completedFuture(description);
         return Map.of(
-                "/api/keys/*", new KeysResource(new StreamsResource(new Changes(node, pulse))),
-                "/api/locks/*", new LocksResource(pulse),
+                "/api/keys/*", new KeysResource(new ChangeStreamResource(new ChangeBroadcaster(node, scheduler))),
+                "/api/locks/*", new LocksResource(scheduler),
                 "/api/info", new InfoResource(),
                 "/api/openapi.json", openApi,
                 "/api/swagger.json", openApi,
-                "/keys/*", new PlainKeys(),
+                "/keys/*", new RaftKvKeysResource(),
                 "/cluster/join/", new JoinResource());
     }
 

@@ -35,7 +35,7 @@ final class InfoResource implements Resource {
                         ? Response.of(
                                 200,
                                 "application/json",
-                                Json.text(of(request.node().status())))
+                                JsonCodec.text(of(request.node().status())))
                         : Response.error(DENIED));
     }
 
@@ -57,7 +57,7 @@ final class InfoResource implements Resource {
 
     private static Map<String, Object> consensus(NodeStatus status) {
         Map<String, Object> all = new LinkedHashMap<>();
-        all.put("cluster", Place.cluster(status));
+        all.put("cluster", NodeStatusHeaders.cluster(status));
         all.put("commit_index", status.commitIndex());
         Map<String, Object> others = new LinkedHashMap<>();
         for (MemberInfo member : status.members()) {
@@ -69,10 +69,10 @@ final class InfoResource implements Resource {
             }
         }
         all.put("connections", others);
-        all.put("env", Place.ENVIRONMENT);
+        all.put("env", NodeStatusHeaders.ENVIRONMENT);
         all.put("id", status.id());
         all.put("last_applied", status.appliedIndex());
-        all.put("role", Place.role(status));
+        all.put("role", NodeStatusHeaders.role(status));
         all.put("term", status.term());
         return all;
     }

@@ -20,9 +20,9 @@ final class JoinResource implements Resource {
 
     @Override
     public CompletionStage<Response> answer(Request request) {
-        String address = Json.field(request.body(), "address");
+        String address = JsonCodec.field(request.body(), "address");
         if (address == null) {
-            return Problems.badRequest(
+            return CommandErrorResponses.badRequest(
                     "send JSON with the new node's address, such as {\"address\": \"10.0.0.4:7481\"}");
         }
         return request.atLeader(Command.of("raftaddpeer", address), Response.of(200, "application/json", "{}"));

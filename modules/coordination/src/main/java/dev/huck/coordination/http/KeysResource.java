@@ -23,17 +23,17 @@ import java.util.concurrent.CompletionStage;
 /** Serves Tansu's {@code /api/keys/…}, which reads and writes values and their content types by path. */
 final class KeysResource implements Resource {
     /** A value may have 1 MiB, and form encoding may need three bytes for each byte of it. */
-    private static final int LONGEST = (3 << 20) + 64;
+    private static final int MAX_BODY_BYTES = (3 << 20) + 64;
 
     private static final String JSON = "application/json";
 
     /** Keeps a stored HTML page from running scripts with the origin of this server. */
-    private static final Map<String, String> HARMLESS =
+    private static final Map<String, String> SANDBOX_HEADERS =
             Map.of("content-security-policy", "sandbox; default-src 'none'");
 
-    private final StreamsResource streams;
+    private final ChangeStreamResource streams;
 
-    KeysResource(StreamsResource streams) {
+    KeysResource(ChangeStreamResource streams) {
         this.streams = streams;
     }
 
@@ -44,7 +44,7 @@ final class KeysResource implements Resource {
 
     @Override
     public int longestBody() {
-        return LONGEST;
+        return MAX_BODY_BYTES;
     }
 
     @Override
@@ -56,7 +56,7 @@ final class KeysResource implements Resource {
                 default -> put(request);
             };
         } catch (IllegalArgumentException e) {
-            return Problems.badRequest(String.valueOf(e.getMessage()));
+            return CommandErrorResponses.badRequest(String.valueOf(e.getMessage()));
         }
     }
 
@@ -83,10 +83,10 @@ final class KeysResource implements Resource {
             }
             // A nil reply has no change number. So read the number first and then the key again: a stream that starts
             // after that number misses no change.
-            CompletionStage<Result> newest = client.send(options, Changes.newest(path, withChildren));
+            CompletionStage<Result> newest = client.send(options, ChangeBroadcaster.newest(path, withChildren));
             return newest.thenCombine(client.send(options, command), (position, again) -> {
                 Response answer = answer(request, again, withChildren);
-                Window window = Window.of(Answer.of(position));
+                ChangesReply window = ChangesReply.of(Answer.of(position));
                 return again instanceof Result.Nil && window != null
                         ? answer.with("index", Long.toString(window.newest()))
                         : answer;
@@ -96,18 +96,19 @@ final class KeysResource implements Resource {
 
     private static Response answer(Request request, Result result, boolean withChildren) {
         if (result instanceof Result.Error) {
-            return Problems.of(Answer.of(result));
+            return CommandErrorResponses.of(Answer.of(result));
         }
         if (result instanceof Result.Nil) {
-            return Response.text(404, path(request) + " does not exist").with(Place.headers(request.node()));
+            return Response.text(404, path(request) + " does not exist")
+                    .with(NodeStatusHeaders.headers(request.node()));
         }
-        Fields node = Fields.of(result);
+        ReplyFields node = ReplyFields.of(result);
         return found(request, node, withChildren).with(headers(request, node));
     }
 
-    private static Response found(Request request, Fields node, boolean withChildren) {
+    private static Response found(Request request, ReplyFields node, boolean withChildren) {
         if (withChildren) {
-            return Response.of(200, JSON, Json.text(Documents.withChildren(node)));
+            return Response.of(200, JSON, JsonCodec.text(TansuJsonDocuments.withChildren(node)));
         }
         byte[] value = node.bytes("value");
         if (value == null) {
@@ -119,23 +120,23 @@ final class KeysResource implements Resource {
                                     ? "?children=true shows what is in it"
                                     : "redis-cli shows what is in it"));
         }
-        if (request.header("if-none-match").orElse("").equals(tag(node))) {
+        if (request.header("if-none-match").orElse("").equals(etag(node))) {
             return Response.empty(304);
         }
-        return Response.of(200, node.text("type"), value).with(HARMLESS);
+        return Response.of(200, node.text("type"), value).with(SANDBOX_HEADERS);
     }
 
-    private static String tag(Fields node) {
+    private static String etag(ReplyFields node) {
         return '"' + Long.toString(node.number("updated")) + '"';
     }
 
-    private static Map<String, String> headers(Request request, Fields node) {
-        Map<String, String> all = new LinkedHashMap<>(Place.headers(request.node()));
+    private static Map<String, String> headers(Request request, ReplyFields node) {
+        Map<String, String> all = new LinkedHashMap<>(NodeStatusHeaders.headers(request.node()));
         all.put("index", Long.toString(node.number("index")));
         if (node.has("created")) {
             all.put("created-index", Long.toString(node.number("created")));
             all.put("updated-index", Long.toString(node.number("updated")));
-            all.put("etag", tag(node));
+            all.put("etag", etag(node));
         }
         if (node.has("ttl")) {
             all.put("ttl", Long.toString(node.number("ttl")));
@@ -144,13 +145,13 @@ final class KeysResource implements Resource {
     }
 
     private static CompletionStage<Response> put(Request request) {
-        Parameters given = new Parameters(request, request.form());
-        Condition condition = Condition.of(request, given);
+        WriteParameters given = new WriteParameters(request, request.form());
+        WritePrecondition condition = WritePrecondition.of(request, given);
         List<Object> arguments = new ArrayList<>(List.of("put", path(request)));
         Optional<byte[]> value = given.bytes("value");
-        boolean isBodyTheValue = request.body().length > 0 && !Parameters.isForm(request);
+        boolean isBodyTheValue = request.body().length > 0 && !WriteParameters.isForm(request);
         if (isBodyTheValue == value.isPresent()) {
-            return Problems.badRequest(
+            return CommandErrorResponses.badRequest(
                     "send one value: a form with the field 'value' (curl -d value=…), or any other body"
                             + " with its Content-Type (curl -H 'Content-Type: application/json' --data-binary …)");
         }
@@ -162,31 +163,35 @@ final class KeysResource implements Resource {
         arguments.addAll(condition.arguments());
         return request.client().ask(Command.of("key", arguments.toArray())).thenApply(answer -> {
             if (answer.result() instanceof Result.Error) {
-                return Problems.of(answer, condition.status()).with(Place.headers(request.node()));
+                return CommandErrorResponses.of(answer, condition.status())
+                        .with(NodeStatusHeaders.headers(request.node()));
             }
-            Fields node = Fields.of(answer.result());
-            return Response.of(node.has("previous") ? 200 : 201, JSON, Json.text(Documents.ofPut(node)))
+            ReplyFields node = ReplyFields.of(answer.result());
+            return Response.of(node.has("previous") ? 200 : 201, JSON, JsonCodec.text(TansuJsonDocuments.ofPut(node)))
                     .with(headers(request, node));
         });
     }
 
     private static CompletionStage<Response> delete(Request request) {
-        if (request.body().length > 0 && !Parameters.isForm(request)) {
-            return Problems.badRequest("the body of a DELETE can only be a form with a condition; nothing was changed");
+        if (request.body().length > 0 && !WriteParameters.isForm(request)) {
+            return CommandErrorResponses.badRequest(
+                    "the body of a DELETE can only be a form with a condition; nothing was changed");
         }
-        Condition condition = Condition.of(request, new Parameters(request, request.form()));
+        WritePrecondition condition = WritePrecondition.of(request, new WriteParameters(request, request.form()));
         List<Object> arguments = new ArrayList<>(List.of("delete", path(request)));
         arguments.addAll(condition.arguments());
         return request.client().ask(Command.of("key", arguments.toArray())).thenApply(answer -> {
             if (answer.result() instanceof Result.Error) {
-                return Problems.of(answer, condition.status()).with(Place.headers(request.node()));
+                return CommandErrorResponses.of(answer, condition.status())
+                        .with(NodeStatusHeaders.headers(request.node()));
             }
             if (answer.result() instanceof Result.Nil) {
-                return Response.text(404, path(request) + " does not exist").with(Place.headers(request.node()));
+                return Response.text(404, path(request) + " does not exist")
+                        .with(NodeStatusHeaders.headers(request.node()));
             }
-            Fields node = Fields.of(answer.result());
-            return Response.of(200, JSON, Json.text(Documents.ofDelete(node)))
-                    .with(Place.headers(request.node()))
+            ReplyFields node = ReplyFields.of(answer.result());
+            return Response.of(200, JSON, JsonCodec.text(TansuJsonDocuments.ofDelete(node)))
+                    .with(NodeStatusHeaders.headers(request.node()))
                     .with("index", Long.toString(node.number("index")));
         });
     }

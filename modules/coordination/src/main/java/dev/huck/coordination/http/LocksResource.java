@@ -18,14 +18,14 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 final class LocksResource implements Resource {
     /** The time to live of the session, and so how long a lock stays held after this node has died. */
-    static final int TTL = 15;
+    static final int TTL_SECONDS = 15;
 
-    private final Pulse pulse;
-    private final Set<LockStream> open = ConcurrentHashMap.newKeySet();
+    private final HttpTaskScheduler scheduler;
+    private final Set<LockEventStream> open = ConcurrentHashMap.newKeySet();
 
-    LocksResource(Pulse pulse) {
-        this.pulse = pulse;
-        pulse.every(1, () -> open.forEach(LockStream::tick));
+    LocksResource(HttpTaskScheduler scheduler) {
+        this.scheduler = scheduler;
+        scheduler.every(1, () -> open.forEach(LockEventStream::tick));
     }
 
     /** Even a GET counts as a write, so that an image tag on a foreign web page cannot acquire a lock. */
@@ -37,29 +37,31 @@ final class LocksResource implements Resource {
     @Override
     public CompletionStage<Response> answer(Request request) {
         if (request.below().length() < 2) {
-            return Problems.badRequest("name a lock, such as /api/locks/abc");
+            return CommandErrorResponses.badRequest("name a lock, such as /api/locks/abc");
         }
         long asked = System.nanoTime();
         Client client = request.client();
-        return client.ask(Command.of("session", "open", "ttl", TTL, "label", "http"))
+        return client.ask(Command.of("session", "open", "ttl", TTL_SECONDS, "label", "http"))
                 .thenCompose(session -> {
                     if (session.result() instanceof Result.Error) {
-                        return CompletableFuture.completedFuture(Problems.of(session));
+                        return CompletableFuture.completedFuture(CommandErrorResponses.of(session));
                     }
                     String id = session.result().asString();
-                    Command acquire = LockStream.acquire(request.below(), id, "queue");
+                    Command acquire = LockEventStream.acquire(request.below(), id, "queue");
                     return client.ask(acquire).thenApply(answer -> begin(request, id, answer, asked));
                 });
     }
 
     private Response begin(Request request, String session, Answer answer, long asked) {
-        LockStream stream = new LockStream(
-                pulse.client(), request.client(), System::nanoTime, request.below(), session, asked, open);
-        if (answer.result() instanceof Result.Error && !LockStream.mayBeRepeated(answer)) {
+        LockEventStream stream = new LockEventStream(
+                scheduler.client(), request.client(), System::nanoTime, request.below(), session, asked, open);
+        if (answer.result() instanceof Result.Error && !LockEventStream.isRetryable(answer)) {
             stream.closed();
-            return Problems.of(answer);
+            return CommandErrorResponses.of(answer);
         }
-        stream.take(answer);
-        return Response.events(stream).with(Place.headers(request.node())).with("key", session);
+        stream.onAcquireAnswer(answer);
+        return Response.events(stream)
+                .with(NodeStatusHeaders.headers(request.node()))
+                .with("key", session);
     }
 }

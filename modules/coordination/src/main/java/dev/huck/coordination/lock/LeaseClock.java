@@ -10,18 +10,18 @@ import java.io.IOException;
  * would expire before their owners could renew them.
  */
 final class LeaseClock {
-    private static final long LONGEST_STEP = 1_000_000_000L;
+    private static final long MAX_STEP_NANOS = 1_000_000_000L;
     /** While any session is open, the current time is written to the log at this interval. */
-    private static final long PACE = 500_000_000L;
+    private static final long TICK_INTERVAL_NANOS = 500_000_000L;
 
     private long now;
-    private long stamp;
+    private long lastReplicatedNanos;
 
     /** Advances the clock for a command that runs at the given replicated time. */
-    void follow(long nanos) {
-        if (nanos > stamp) {
-            now += Math.min(nanos - stamp, LONGEST_STEP);
-            stamp = nanos;
+    void advanceTo(long nanos) {
+        if (nanos > lastReplicatedNanos) {
+            now += Math.min(nanos - lastReplicatedNanos, MAX_STEP_NANOS);
+            lastReplicatedNanos = nanos;
         }
     }
 
@@ -30,17 +30,17 @@ final class LeaseClock {
     }
 
     /** Returns the replicated time at which to check next whether a lease has expired. */
-    long nextLook(long firstDeadline) {
-        return firstDeadline <= now ? stamp : stamp + PACE;
+    long nextCheckTime(long firstDeadline) {
+        return firstDeadline <= now ? lastReplicatedNanos : lastReplicatedNanos + TICK_INTERVAL_NANOS;
     }
 
     void write(DataOutput out) throws IOException {
         out.writeLong(now);
-        out.writeLong(stamp);
+        out.writeLong(lastReplicatedNanos);
     }
 
     void read(DataInput in) throws IOException {
         now = in.readLong();
-        stamp = in.readLong();
+        lastReplicatedNanos = in.readLong();
     }
 }

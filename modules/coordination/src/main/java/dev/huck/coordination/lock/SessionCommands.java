@@ -10,49 +10,49 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the {@code SESSION} commands, which open, renew, close and show sessions. */
 final class SessionCommands {
-    private final Locks locks;
-    private final Report report;
+    private final LockState locks;
+    private final LockReplyFormatter formatter;
 
-    SessionCommands(Locks locks, Report report) {
+    SessionCommands(LockState locks, LockReplyFormatter formatter) {
         this.locks = locks;
-        this.report = report;
+        this.formatter = formatter;
     }
 
     /** The parsed options of {@code SESSION OPEN}. */
-    private record Wanted(@Nullable UUID id, String label, long ttl) {
-        static Wanted of(Command command) {
+    private record OpenOptions(@Nullable UUID id, String label, long ttl) {
+        static OpenOptions of(Command command) {
             UUID id = null;
             String label = "";
-            long ttl = Demand.DEFAULT_TTL;
+            long ttl = AcquireRequest.DEFAULT_TTL_NANOS;
             for (int at = 1; at < command.count(); at += 2) {
                 boolean hasValue = at + 1 < command.count();
                 if (hasValue && command.is(at, "ID")) {
-                    id = Arguments.session(command, at + 1);
+                    id = LockArguments.session(command, at + 1);
                 } else if (hasValue && command.is(at, "LABEL")) {
-                    label = Arguments.text(command, at + 1, "a label");
+                    label = LockArguments.text(command, at + 1, "a label");
                 } else if (hasValue && command.is(at, "TTL")) {
-                    ttl = Arguments.ttl(command, at + 1);
+                    ttl = LockArguments.ttl(command, at + 1);
                 } else {
                     throw new CommandException("ERR use SESSION OPEN [TTL seconds] [LABEL text] [ID uuid]");
                 }
             }
-            return new Wanted(id, label, ttl);
+            return new OpenOptions(id, label, ttl);
         }
     }
 
     static void checkOpen(Command command) {
-        Wanted.of(command);
+        OpenOptions.of(command);
     }
 
     void open(WriteContext context, Command command, Reply reply) {
-        Wanted wanted = Wanted.of(command);
-        UUID id = wanted.id != null ? wanted.id : random(context.random());
-        Session known = locks.live(id);
+        OpenOptions options = OpenOptions.of(command);
+        UUID id = options.id != null ? options.id : random(context.random());
+        LockSession known = locks.findUnexpired(id);
         if (known != null) {
             locks.renew(known); // This is a retry: the reply to the first attempt was lost.
         } else {
-            locks.requireRoomForSession();
-            locks.open(id, wanted.label, wanted.ttl, false);
+            locks.requireSessionCapacity();
+            locks.open(id, options.label, options.ttl, false);
         }
         reply.text(id.toString());
     }
@@ -64,16 +64,16 @@ final class SessionCommands {
     }
 
     void renew(WriteContext context, Command command, Reply reply) {
-        Session session = locks.live(Arguments.session(command, 1));
+        LockSession session = locks.findUnexpired(LockArguments.session(command, 1));
         if (session == null) {
-            throw new CommandException(Acquisition.ENDED);
+            throw new CommandException(AcquireCommands.ENDED);
         }
         locks.renew(session);
         reply.integer(session.ttl / 1_000_000_000L);
     }
 
     void close(WriteContext context, Command command, Reply reply) {
-        Session session = locks.live(Arguments.session(command, 1));
+        LockSession session = locks.findUnexpired(LockArguments.session(command, 1));
         if (session != null) {
             locks.end(session);
         }
@@ -81,11 +81,11 @@ final class SessionCommands {
     }
 
     void get(Command command, Reply reply) {
-        Session session = locks.live(Arguments.session(command, 1));
-        reply.value(session == null ? null : report.session(session));
+        LockSession session = locks.findUnexpired(LockArguments.session(command, 1));
+        reply.value(session == null ? null : formatter.session(session));
     }
 
     void list(Reply reply) {
-        reply.value(report.sessions());
+        reply.value(formatter.sessions());
     }
 }

@@ -1,9 +1,9 @@
 package dev.huck.coordination.tree;
 
-import dev.huck.coordination.tree.state.Content;
-import dev.huck.coordination.tree.state.Draft;
-import dev.huck.coordination.tree.state.Tree;
+import dev.huck.coordination.tree.state.NodeContent;
 import dev.huck.coordination.tree.state.TreePath;
+import dev.huck.coordination.tree.state.TreeStore;
+import dev.huck.coordination.tree.state.TreeTransaction;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
@@ -13,9 +13,9 @@ import java.util.List;
 final class BlobCommands {
     private BlobCommands() {}
 
-    static void declare(CommandTable.Builder table, Tree tree) {
+    static void declare(CommandTable.Builder table, TreeStore tree) {
         table.container("blob", "Single values, with the versions of their nodes.");
-        Lookup<Content.Blob> lookup = new Lookup<>(tree, table, Content.Blob.class);
+        NodeReadCommands<NodeContent.Blob> lookup = new NodeReadCommands<>(tree, table, NodeContent.Blob.class);
         lookup.declare("blob|get", (blob, command, reply) -> reply.bulk(blob.bytes()), "Returns a value.");
         lookup.declare(
                 "blob|size",
@@ -23,16 +23,16 @@ final class BlobCommands {
                 "Returns the length of a value in bytes.");
     }
 
-    static List<Operation> operations() {
-        return List.of(new Operation(
+    static List<TreeWriteOperation> operations() {
+        return List.of(new TreeWriteOperation(
                 "blob|put",
-                KeyCommands.PUT,
+                KeyCommands.PUT_SYNTAX,
                 KeyCommands::checkPut,
                 BlobCommands::put,
                 "Stores a value, if a condition is met."));
     }
 
-    private static void put(Draft draft, Command command, Reply reply) {
+    private static void put(TreeTransaction draft, Command command, Reply reply) {
         TreePath path = TreePath.of(command, 1);
         KeyCommands.store(draft, path, command);
         reply.array(2);

@@ -2,8 +2,8 @@ package dev.huck.coordination.tree;
 
 import static dev.huck.raft.api.Arity.atLeast;
 
-import dev.huck.coordination.tree.state.Draft;
-import dev.huck.coordination.tree.state.Tree;
+import dev.huck.coordination.tree.state.TreeStore;
+import dev.huck.coordination.tree.state.TreeTransaction;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
@@ -21,18 +21,18 @@ import java.util.stream.Collectors;
 final class CasCommand {
     static final String NAME = "cas";
 
-    private final Tree tree;
-    private final List<Operation> operations;
+    private final TreeStore tree;
+    private final List<TreeWriteOperation> operations;
     private final BiPredicate<String, Long> holds;
 
-    CasCommand(Tree tree, List<Operation> operations, BiPredicate<String, Long> holds) {
+    CasCommand(TreeStore tree, List<TreeWriteOperation> operations, BiPredicate<String, Long> holds) {
         this.tree = tree;
         this.operations = operations;
         this.holds = holds;
     }
 
     /** One operation of a {@code CAS}, with the rest of the command from that operation's name on. */
-    private record Step(Operation operation, Command command) {}
+    private record Step(TreeWriteOperation operation, Command command) {}
 
     void declare(CommandTable.Builder table) {
         table.write(
@@ -52,10 +52,13 @@ final class CasCommand {
     private List<Step> steps(Command command) {
         List<Step> steps = new ArrayList<>();
         // The operations start after THEN.
-        int at = 1 + Guard.of(command).stream().mapToInt(Guard::length).sum();
+        int at = 1
+                + CasGuard.of(command).stream()
+                        .mapToInt(CasGuard::argumentCount)
+                        .sum();
         while (at < command.count()) {
             Command rest = command.carried(at);
-            Operation operation = operations.stream()
+            TreeWriteOperation operation = operations.stream()
                     .filter(each -> each.isNameOf(rest))
                     .findFirst()
                     .orElseThrow(() -> unknown(rest));
@@ -75,8 +78,8 @@ final class CasCommand {
                         .collect(Collectors.joining(", ")));
     }
 
-    private void run(Draft draft, Command command, Reply reply) {
-        Guard.of(command).forEach(guard -> guard.check(draft, holds));
+    private void run(TreeTransaction draft, Command command, Reply reply) {
+        CasGuard.of(command).forEach(guard -> guard.check(draft, holds));
         List<Step> steps = steps(command);
         reply.array(steps.size());
         steps.forEach(step -> step.operation().edit().run(draft, step.command(), reply));
@@ -85,8 +88,8 @@ final class CasCommand {
     /**
      * Passes on the commands that the client needs permission for: each nested operation, and a read for each guard.
      */
-    void addParts(Command command, Consumer<Command> parts) {
+    void forEachNestedCommand(Command command, Consumer<Command> parts) {
         steps(command).forEach(step -> parts.accept(step.command()));
-        Guard.of(command).forEach(guard -> parts.accept(guard.question()));
+        CasGuard.of(command).forEach(guard -> parts.accept(guard.equivalentRead()));
     }
 }

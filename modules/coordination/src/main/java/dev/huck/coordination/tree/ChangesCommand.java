@@ -2,10 +2,10 @@ package dev.huck.coordination.tree;
 
 import static dev.huck.raft.api.Arity.arity;
 
-import dev.huck.coordination.part.Isolation;
-import dev.huck.coordination.tree.state.Event;
-import dev.huck.coordination.tree.state.Tree;
-import dev.huck.coordination.tree.state.Window;
+import dev.huck.coordination.feature.LeaderLossMonitor;
+import dev.huck.coordination.tree.state.ChangeEvent;
+import dev.huck.coordination.tree.state.ChangeHistory;
+import dev.huck.coordination.tree.state.TreeStore;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
@@ -24,19 +24,19 @@ import java.util.Map;
 final class ChangesCommand {
     static final String NAME = "changes";
     /** A reply ends with the change that makes it exceed this size. */
-    private static final long MOST_BYTES = 1 << 20;
+    private static final long MAX_REPLY_BYTES = 1 << 20;
 
-    private final Tree tree;
-    private final Isolation isolation = new Isolation();
+    private final TreeStore tree;
+    private final LeaderLossMonitor leaderLossMonitor = new LeaderLossMonitor();
 
-    ChangesCommand(Tree tree) {
+    ChangesCommand(TreeStore tree) {
         this.tree = tree;
     }
 
     void declare(CommandTable.Builder table) {
         table.read(NAME, arity(1, 6), this::run, spec -> spec.keys(
                         KeySpec.after("PATH", 2, 0, 0).access("RO", "access"))
-                .check(Selection::ofChanges)
+                .check(ChangeFilter::ofChanges)
                 .help(
                         "Returns the changes after this number. If there are more, continue after 'until'.",
                         "after",
@@ -46,9 +46,10 @@ final class ChangesCommand {
         table.takeover(
                 "follow",
                 arity(1, 5),
-                (caller, command, connection) -> Follower.of(caller, command, connection, isolation),
+                (caller, command, connection) ->
+                        FollowCommandHandler.of(caller, command, connection, leaderLossMonitor),
                 spec -> spec.keys(1, 1, 1)
-                        .check(Selection::ofFollow)
+                        .check(ChangeFilter::ofFollow)
                         .help(
                                 "Sends each change of a node as it happens, or only the next one (ONCE).",
                                 "path",
@@ -58,10 +59,10 @@ final class ChangesCommand {
     }
 
     private void run(ReadContext context, Command command, Reply reply) {
-        Selection selection = Selection.ofChanges(command);
-        long after = selection.after();
+        ChangeFilter filter = ChangeFilter.ofChanges(command);
+        long after = filter.after();
         long newest = tree.state().newest();
-        Window window = tree.window();
+        ChangeHistory window = tree.history();
         long oldest = newest - window.size() + 1;
         if (after + 1 < oldest) {
             throw new CommandException("GONE the changes after " + after + " are no longer kept; the oldest is "
@@ -71,14 +72,14 @@ final class ChangesCommand {
         long until = Math.max(after, newest);
         long bytes = 0;
         long last = 0;
-        for (Event event : window.after(after)) {
-            if (selection.has(event)) {
+        for (ChangeEvent event : window.after(after)) {
+            if (filter.matches(event)) {
                 if (event.id() > last) {
-                    last = lastSelected(event, selection);
+                    last = lastSelected(event, filter);
                 }
-                events.add(Replies.of(event.endingWith(last)));
+                events.add(TreeReplyMaps.of(event.endingWith(last)));
                 bytes += event.bytes();
-                if (events.size() == selection.most() || bytes > MOST_BYTES) {
+                if (events.size() == filter.limit() || bytes > MAX_REPLY_BYTES) {
                     until = event.id();
                     break;
                 }
@@ -96,10 +97,10 @@ final class ChangesCommand {
      * Returns the last change of the same command that matches the client's filter. The client would wait forever for a
      * change that does not match.
      */
-    private long lastSelected(Event first, Selection selection) {
-        List<Event> rest = tree.window().after(first.id());
+    private long lastSelected(ChangeEvent first, ChangeFilter filter) {
+        List<ChangeEvent> rest = tree.history().after(first.id());
         for (long id = first.last(); id > first.id(); id--) {
-            if (selection.has(rest.get((int) (id - first.id() - 1)))) {
+            if (filter.matches(rest.get((int) (id - first.id() - 1)))) {
                 return id;
             }
         }

@@ -2,12 +2,12 @@ package dev.huck.coordination.tree;
 
 import static dev.huck.raft.api.Arity.arity;
 
-import dev.huck.coordination.tree.state.Content;
-import dev.huck.coordination.tree.state.Draft;
-import dev.huck.coordination.tree.state.Node;
-import dev.huck.coordination.tree.state.State;
-import dev.huck.coordination.tree.state.Tree;
+import dev.huck.coordination.tree.state.NodeContent;
+import dev.huck.coordination.tree.state.TreeNode;
 import dev.huck.coordination.tree.state.TreePath;
+import dev.huck.coordination.tree.state.TreeState;
+import dev.huck.coordination.tree.state.TreeStore;
+import dev.huck.coordination.tree.state.TreeTransaction;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.CommandTable;
@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyCommands {
     /** The argument syntax of {@code KEY PUT} and {@code BLOB PUT}, for help texts. */
-    static final List<String> PUT =
+    static final List<String> PUT_SYNTAX =
             List.of("path", "value", "[TYPE type]", "[TTL seconds]", "[IF MISSING|EXISTS|INDEX index|VALUE value]");
 
-    private final Tree tree;
+    private final TreeStore tree;
 
-    KeyCommands(Tree tree) {
+    KeyCommands(TreeStore tree) {
         this.tree = tree;
     }
 
@@ -40,15 +40,15 @@ final class KeyCommands {
     }
 
     /** Returns the {@code KEY} commands that write. */
-    static List<Operation> operations() {
+    static List<TreeWriteOperation> operations() {
         return List.of(
-                new Operation(
+                new TreeWriteOperation(
                         "key|put",
-                        PUT,
+                        PUT_SYNTAX,
                         KeyCommands::checkPut,
                         KeyCommands::put,
                         "Stores a value, if a condition is met."),
-                new Operation(
+                new TreeWriteOperation(
                         "key|delete",
                         List.of("path", "[IF EXISTS|INDEX index|VALUE value]"),
                         command -> {
@@ -68,13 +68,13 @@ final class KeyCommands {
 
     private void get(ReadContext context, Command command, Reply reply) {
         TreePath path = TreePath.of(command, 1);
-        State state = tree.state();
-        Node node = state.root().find(path);
+        TreeState state = tree.state();
+        TreeNode node = state.root().find(path);
         if (node == null || !(node.exists(context) || path.isRoot())) {
             reply.nil();
             return;
         }
-        Map<String, @Nullable Object> found = Replies.of(node, path.text(), context);
+        Map<String, @Nullable Object> found = TreeReplyMaps.of(node, path.text(), context);
         found.put("index", state.newest());
         if (command.count() == 3) {
             found.put("children", children(node, path, context));
@@ -82,17 +82,17 @@ final class KeyCommands {
         reply.value(found);
     }
 
-    private static List<Map<String, @Nullable Object>> children(Node node, TreePath path, ReadContext context) {
-        if (node.children().size() > Limits.MOST_LISTED) {
+    private static List<Map<String, @Nullable Object>> children(TreeNode node, TreePath path, ReadContext context) {
+        if (node.children().size() > TreeLimits.MAX_LISTED_NODES) {
             throw new CommandException(
                     "TOOLARGE " + path + " has " + node.children().size() + " nodes; CHILDREN is for up to "
-                            + Limits.MOST_LISTED + ", LS lists more in parts");
+                            + TreeLimits.MAX_LISTED_NODES + ", LS lists more in parts");
         }
         List<Map<String, @Nullable Object>> children = new ArrayList<>();
         node.children().forEach((name, child) -> {
             if (child.exists(context)) {
-                String below = TreePath.below(path.text(), name);
-                Map<String, @Nullable Object> one = Replies.of(child, below, context);
+                String below = TreePath.child(path.text(), name);
+                Map<String, @Nullable Object> one = TreeReplyMaps.of(child, below, context);
                 one.put("key", below);
                 children.add(one);
             }
@@ -102,43 +102,43 @@ final class KeyCommands {
 
     static int checkPut(Command command) {
         TreePath.of(command, 1);
-        Limits.checkValue(command, 2);
+        TreeLimits.checkValue(command, 2);
         return PutOptions.ofPut(command, 3).end();
     }
 
-    static void store(Draft draft, TreePath path, Command command) {
+    static void store(TreeTransaction draft, TreePath path, Command command) {
         PutOptions options = PutOptions.ofPut(command, 3);
         options.check(path, draft.item(path));
         draft.put(
                 path,
-                new Content.Blob(command.bytes(2), options.type()),
+                new NodeContent.Blob(command.bytes(2), options.type()),
                 options.deadline(draft.context().nanos()),
                 options.isConditional());
     }
 
-    private static void put(Draft draft, Command command, Reply reply) {
+    private static void put(TreeTransaction draft, Command command, Reply reply) {
         TreePath path = TreePath.of(command, 1);
         ReadContext context = draft.context();
-        Node before = draft.find(path);
+        TreeNode before = draft.find(path);
         Map<String, @Nullable Object> previous =
-                before == null || before.item(context) == null ? null : Replies.of(before, path.text(), context);
+                before == null || before.item(context) == null ? null : TreeReplyMaps.of(before, path.text(), context);
         store(draft, path, command);
-        Map<String, @Nullable Object> stored = Replies.of(draft.require(path), path.text(), context);
+        Map<String, @Nullable Object> stored = TreeReplyMaps.of(draft.require(path), path.text(), context);
         stored.put("index", draft.state().newest());
         stored.put("previous", previous);
         reply.value(stored);
     }
 
-    private static void delete(Draft draft, Command command, Reply reply) {
+    private static void delete(TreeTransaction draft, Command command, Reply reply) {
         TreePath path = TreePath.of(command, 1);
         PutOptions options = PutOptions.ofDelete(command, 2);
-        Node node = draft.find(path);
+        TreeNode node = draft.find(path);
         options.check(path, draft.item(path));
         if (node == null) {
             reply.nil();
             return;
         }
-        Map<String, @Nullable Object> found = Replies.of(node, path.text(), draft.context());
+        Map<String, @Nullable Object> found = TreeReplyMaps.of(node, path.text(), draft.context());
         draft.delete(path, options.isConditional());
         found.put("index", draft.state().newest());
         reply.value(found);

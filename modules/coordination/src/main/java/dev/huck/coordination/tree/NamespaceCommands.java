@@ -15,7 +15,7 @@ import java.util.List;
  * because programs that entered different namespaces would share their data without knowing it.
  */
 final class NamespaceCommands {
-    private static final String ONLY = "default";
+    private static final String DEFAULT_NAMESPACE = "default";
 
     private NamespaceCommands() {}
 
@@ -23,8 +23,8 @@ final class NamespaceCommands {
         table.local(
                 "list-namespaces",
                 arity(0),
-                (command, reply) -> reply.value(List.of(ONLY)),
-                spec -> spec.help("Lists the namespaces: a cluster has one, named " + ONLY + "."));
+                (command, reply) -> reply.value(List.of(DEFAULT_NAMESPACE)),
+                spec -> spec.help("Lists the namespaces: a cluster has one, named " + DEFAULT_NAMESPACE + "."));
         table.read(
                 "enter",
                 arity(1),
@@ -36,8 +36,8 @@ final class NamespaceCommands {
 
     /** Declared as a read, so that it fails like any other read while there is no leader. */
     private static void enter(ReadContext context, Command command, Reply reply) {
-        if (!command.string(0).equals(ONLY)) {
-            throw new CommandException("NOTFOUND a cluster has one namespace, named " + ONLY
+        if (!command.string(0).equals(DEFAULT_NAMESPACE)) {
+            throw new CommandException("NOTFOUND a cluster has one namespace, named " + DEFAULT_NAMESPACE
                     + "; to keep data apart, use different paths or another cluster");
         }
         reply.ok();

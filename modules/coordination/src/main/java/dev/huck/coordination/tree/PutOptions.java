@@ -1,7 +1,7 @@
 package dev.huck.coordination.tree;
 
-import dev.huck.coordination.tree.state.Content;
-import dev.huck.coordination.tree.state.Item;
+import dev.huck.coordination.tree.state.NodeContent;
+import dev.huck.coordination.tree.state.StoredItem;
 import dev.huck.coordination.tree.state.TreePath;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
@@ -18,21 +18,21 @@ import org.jspecify.annotations.Nullable;
  */
 final class PutOptions {
     /** One hundred years. */
-    private static final long LONGEST_TTL = 3_155_760_000L;
+    private static final long MAX_TTL_SECONDS = 3_155_760_000L;
     /** Only printable ASCII, so that the content type can be sent unchanged as an HTTP header. */
     private static final Pattern TYPE = Pattern.compile("[\\x21-\\x7e][\\x20-\\x7e]{0,254}");
 
     private final Command command;
     private int end;
-    private String type = Content.Blob.TEXT;
+    private String type = NodeContent.Blob.TEXT;
     private long ttl;
-    private @Nullable Condition condition;
+    private @Nullable ItemCondition condition;
 
     /** The condition of the option {@code IF}, on an item or on its absence. */
-    private interface Condition {
+    private interface ItemCondition {
         /** Returns why the condition is not met; null if it is met. */
         @Nullable
-        String failure(@Nullable Item item);
+        String failure(@Nullable StoredItem item);
     }
 
     private PutOptions(Command command, int from, Set<String> allowed) {
@@ -81,10 +81,10 @@ final class PutOptions {
     }
 
     private static long ttl(Command command, int argument) {
-        return Limits.number("TTL", 1, LONGEST_TTL, command, argument);
+        return TreeLimits.number("TTL", 1, MAX_TTL_SECONDS, command, argument);
     }
 
-    private Condition condition(boolean mayBeMissing) {
+    private ItemCondition condition(boolean mayBeMissing) {
         if (mayBeMissing && isNext("missing")) {
             end++;
             return item -> item == null ? null : "exists, with index " + item.updated();
@@ -105,7 +105,7 @@ final class PutOptions {
             end += 2;
             return item -> item == null
                     ? "does not exist"
-                    : item.content() instanceof Content.Blob blob && Arrays.equals(blob.bytes(), value)
+                    : item.content() instanceof NodeContent.Blob blob && Arrays.equals(blob.bytes(), value)
                             ? null
                             : "has another value, with index " + item.updated();
         }
@@ -122,9 +122,9 @@ final class PutOptions {
         return type;
     }
 
-    /** Returns the expiry time of the item, in the form of {@link Item#deadline}. */
+    /** Returns the expiry time of the item, in the form of {@link StoredItem#deadline}. */
     long deadline(long now) {
-        return ttl == 0 ? Item.STAYS : now + ttl * Item.SECOND;
+        return ttl == 0 ? StoredItem.NO_DEADLINE : now + ttl * StoredItem.SECOND;
     }
 
     boolean isConditional() {
@@ -132,7 +132,7 @@ final class PutOptions {
     }
 
     /** Throws {@code CONFLICT} unless the condition is met. */
-    void check(TreePath path, @Nullable Item item) {
+    void check(TreePath path, @Nullable StoredItem item) {
         String failure = condition == null ? null : condition.failure(item);
         if (failure != null) {
             throw new CommandException("CONFLICT " + path + " " + failure);

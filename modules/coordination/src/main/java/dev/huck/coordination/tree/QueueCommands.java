@@ -1,9 +1,9 @@
 package dev.huck.coordination.tree;
 
-import dev.huck.coordination.tree.state.Content;
-import dev.huck.coordination.tree.state.Draft;
-import dev.huck.coordination.tree.state.Tree;
+import dev.huck.coordination.tree.state.NodeContent;
 import dev.huck.coordination.tree.state.TreePath;
+import dev.huck.coordination.tree.state.TreeStore;
+import dev.huck.coordination.tree.state.TreeTransaction;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
 import dev.huck.raft.api.Reply;
@@ -14,9 +14,10 @@ import org.jspecify.annotations.Nullable;
 final class QueueCommands {
     private QueueCommands() {}
 
-    static void declare(CommandTable.Builder table, Tree tree) {
+    static void declare(CommandTable.Builder table, TreeStore tree) {
         table.container("queue", "Queues of values: first in, first out.");
-        Lookup<Content.Queue> lookup = new Lookup<>(tree, table, Content.Queue.class);
+        NodeReadCommands<NodeContent.ValueQueue> lookup =
+                new NodeReadCommands<>(tree, table, NodeContent.ValueQueue.class);
         lookup.declare(
                 "queue|front",
                 (queue, command, reply) -> reply.value(at(queue, 0)),
@@ -31,23 +32,23 @@ final class QueueCommands {
                 "Returns the number of values.");
     }
 
-    private static byte @Nullable [] at(Content.Queue queue, int place) {
-        return queue.values().isEmpty() ? null : queue.values().get(place);
+    private static byte @Nullable [] at(NodeContent.ValueQueue queue, int index) {
+        return queue.values().isEmpty() ? null : queue.values().get(index);
     }
 
-    static List<Operation> operations() {
+    static List<TreeWriteOperation> operations() {
         return List.of(
-                new Operation(
+                new TreeWriteOperation(
                         "queue|push",
                         List.of("path", "value"),
                         command -> {
                             TreePath.of(command, 1);
-                            Limits.checkValue(command, 2);
+                            TreeLimits.checkValue(command, 2);
                             return 3;
                         },
                         QueueCommands::push,
                         "Adds a value at the back."),
-                new Operation(
+                new TreeWriteOperation(
                         "queue|pop",
                         List.of("path"),
                         command -> {
@@ -58,19 +59,20 @@ final class QueueCommands {
                         "Removes the value at the front and returns it, or null."));
     }
 
-    private static void push(Draft draft, Command command, Reply reply) {
+    private static void push(TreeTransaction draft, Command command, Reply reply) {
         TreePath path = TreePath.of(command, 1);
-        Content.Queue queue = draft.content(Content.Queue.class, path).plus(command.bytes(2));
-        Limits.checkValues(path, queue.values().size(), queue.bytes());
+        NodeContent.ValueQueue queue =
+                draft.content(NodeContent.ValueQueue.class, path).plus(command.bytes(2));
+        TreeLimits.checkValues(path, queue.values().size(), queue.bytes());
         draft.change(path, queue);
         reply.array(2);
         reply.ok();
         reply.integer(draft.require(path).version());
     }
 
-    private static void pop(Draft draft, Command command, Reply reply) {
+    private static void pop(TreeTransaction draft, Command command, Reply reply) {
         TreePath path = TreePath.of(command, 1);
-        Content.Queue queue = draft.content(Content.Queue.class, path);
+        NodeContent.ValueQueue queue = draft.content(NodeContent.ValueQueue.class, path);
         byte[] first = at(queue, 0);
         if (first != null) {
             draft.change(path, queue.withoutFirst());

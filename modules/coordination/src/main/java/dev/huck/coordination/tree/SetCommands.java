@@ -3,10 +3,10 @@ package dev.huck.coordination.tree;
 import static dev.huck.raft.api.Arity.arity;
 import static dev.huck.raft.api.Arity.atLeast;
 
-import dev.huck.coordination.tree.state.Content;
-import dev.huck.coordination.tree.state.Draft;
-import dev.huck.coordination.tree.state.Tree;
+import dev.huck.coordination.tree.state.NodeContent;
 import dev.huck.coordination.tree.state.TreePath;
+import dev.huck.coordination.tree.state.TreeStore;
+import dev.huck.coordination.tree.state.TreeTransaction;
 import dev.huck.raft.api.Arity;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandTable;
@@ -22,18 +22,18 @@ import org.pcollections.TreePSet;
 
 /** The {@code SET} commands, for nodes that hold a set of values, including union, intersection and difference. */
 final class SetCommands {
-    private final Tree tree;
+    private final TreeStore tree;
 
-    private SetCommands(Tree tree) {
+    private SetCommands(TreeStore tree) {
         this.tree = tree;
     }
 
-    static void declare(CommandTable.Builder table, Tree tree) {
+    static void declare(CommandTable.Builder table, TreeStore tree) {
         table.container("set", "Sets of values, with the versions of their nodes, and what sets have in common.");
-        new Lookup<>(tree, table, Content.Members.class)
+        new NodeReadCommands<>(tree, table, NodeContent.ValueSet.class)
                 .declare(
                         "set|contains",
-                        (set, command, reply) -> writeTruth(set.values().contains(command.bytes(2)), reply),
+                        (set, command, reply) -> writeBoolean(set.values().contains(command.bytes(2)), reply),
                         "Returns whether a value is in a set.",
                         "value");
         new SetCommands(tree).declareAlgebra(table);
@@ -115,7 +115,7 @@ final class SetCommands {
                 name,
                 arity(3),
                 (context, command, reply) ->
-                        writeTruth(relation.test(values(context, command, 1), values(context, command, 2)), reply),
+                        writeBoolean(relation.test(values(context, command, 1), values(context, command, 2)), reply),
                 spec -> spec.keys(2, -1, 1).check(SetCommands::checkPaths).help(summary, "path", "path"));
     }
 
@@ -127,7 +127,8 @@ final class SetCommands {
 
     private TreePSet<byte[]> values(ReadContext context, Command command, int argument) {
         TreePath path = TreePath.of(command, argument);
-        return Content.require(Content.Members.class, tree.state().root().item(path, context), path)
+        return NodeContent.require(
+                        NodeContent.ValueSet.class, tree.state().root().item(path, context), path)
                 .values();
     }
 
@@ -135,25 +136,25 @@ final class SetCommands {
      * Writes {@code true} or {@code false} as a word, because a number would be easy to confuse with the version beside
      * it.
      */
-    private static void writeTruth(boolean truth, Reply reply) {
-        reply.simple(Boolean.toString(truth));
+    private static void writeBoolean(boolean result, Reply reply) {
+        reply.simple(Boolean.toString(result));
     }
 
-    static List<Operation> operations() {
-        Operation.Arguments arguments = command -> {
+    static List<TreeWriteOperation> operations() {
+        TreeWriteOperation.ArgumentChecker arguments = command -> {
             TreePath.of(command, 1);
-            Limits.checkValue(command, 2);
+            TreeLimits.checkValue(command, 2);
             return 3;
         };
         List<String> syntax = List.of("path", "value");
         return List.of(
-                new Operation(
+                new TreeWriteOperation(
                         "set|insert",
                         syntax,
                         arguments,
                         SetCommands::insert,
                         "Adds a value to a set. Returns false if it was there."),
-                new Operation(
+                new TreeWriteOperation(
                         "set|remove",
                         syntax,
                         arguments,
@@ -161,27 +162,32 @@ final class SetCommands {
                         "Removes a value from a set. Returns false if it was not there."));
     }
 
-    private static void insert(Draft draft, Command command, Reply reply) {
+    private static void insert(TreeTransaction draft, Command command, Reply reply) {
         TreePath path = TreePath.of(command, 1);
-        Content.Members before = draft.content(Content.Members.class, path);
-        Content.Members after = before.plus(command.bytes(2));
-        Limits.checkValues(path, after.values().size(), after.bytes());
+        NodeContent.ValueSet before = draft.content(NodeContent.ValueSet.class, path);
+        NodeContent.ValueSet after = before.plus(command.bytes(2));
+        TreeLimits.checkValues(path, after.values().size(), after.bytes());
         change(draft, path, before, after, reply);
     }
 
-    private static void remove(Draft draft, Command command, Reply reply) {
+    private static void remove(TreeTransaction draft, Command command, Reply reply) {
         TreePath path = TreePath.of(command, 1);
-        Content.Members before = draft.content(Content.Members.class, path);
+        NodeContent.ValueSet before = draft.content(NodeContent.ValueSet.class, path);
         change(draft, path, before, before.minus(command.bytes(2)), reply);
     }
 
-    private static void change(Draft draft, TreePath path, Content.Members before, Content.Members after, Reply reply) {
+    private static void change(
+            TreeTransaction draft,
+            TreePath path,
+            NodeContent.ValueSet before,
+            NodeContent.ValueSet after,
+            Reply reply) {
         boolean differs = after.values().size() != before.values().size();
         if (differs) {
             draft.change(path, after);
         }
         reply.array(2);
-        writeTruth(differs, reply);
+        writeBoolean(differs, reply);
         reply.integer(draft.require(path).version());
     }
 }

@@ -27,7 +27,7 @@ class KeysResourceTest {
     }
 
     @Test
-    void changesAfterTheIndexOfAMissingKeyBeginWithItsCreation() throws IOException {
+    void streamAfterIndexOfMissingKeyBeginsWithItsCreation() throws IOException {
         NODE.send("KEY", "PUT", "/later/not-this", "before");
         NODE.send("KEY", "DELETE", "/later");
         HttpURLConnection missing = get("/later");

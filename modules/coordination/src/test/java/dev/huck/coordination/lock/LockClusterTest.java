@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Runs, on a real cluster, the one {@linkplain ScenariosTest scenario} that depends on the engine's clock. */
+/** Runs, on a real cluster, the one {@linkplain LockFailureScenariosTest scenario} that depends on the engine's clock. */
 @Tag("ci")
 class LockClusterTest {
     private final AtomicInteger nodes = new AtomicInteger();
@@ -24,7 +24,7 @@ class LockClusterTest {
     });
 
     @Test
-    void theNextLeadersClockIsAnHourBehindWhileTheOwnerIsDead() {
+    void lockOfDeadOwnerExpiresAlthoughNextLeadersClockIsAnHourBehind() {
         int leader = cluster.leader();
         for (int node = 0; node < 3; node++) {
             secondsBehind.set(node, node == leader ? 0 : 3_600);

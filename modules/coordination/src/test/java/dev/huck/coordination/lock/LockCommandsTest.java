@@ -3,20 +3,20 @@ package dev.huck.coordination.lock;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.coordination.lock.Log.Call;
+import dev.huck.coordination.lock.FakeLockEngine.PendingCommand;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LockCommandsTest {
-    private final Invariants invariants = new Invariants();
-    private final Log log = new Log(1, this::check);
+    private final LockInvariants invariants = new LockInvariants();
+    private final FakeLockEngine log = new FakeLockEngine(1, this::check);
     private String one = "";
     private String two = "";
 
     private void check() {
-        invariants.check(log.part.locks);
+        invariants.check(log.feature.locks);
     }
 
     @BeforeEach
@@ -26,38 +26,38 @@ class LockCommandsTest {
     }
 
     @Test
-    void aPersonTakesALockWithOneCommand() {
+    void singleCommandAcquiresLockWithImplicitSession() {
         assertEquals("1", log.ask("lock acquire /jobs/nightly ttl 60"));
-        Call waits = log.send("LOCK ACQUIRE /jobs/nightly");
-        log.pass(50);
+        PendingCommand waits = log.send("LOCK ACQUIRE /jobs/nightly");
+        log.advanceSeconds(50);
         assertEquals("60", log.ask("LOCK RENEW /jobs/nightly 1"));
-        log.pass(55);
+        log.advanceSeconds(55);
         assertTrue(waits.isOpen(), "the periodic probes keep the blocked command's session alive");
         assertEquals("1", log.ask("LOCK RELEASE /jobs/nightly 1"));
         assertEquals("2", waits.answer);
         assertEquals("0", log.ask("LOCK RELEASE /jobs/nightly 1"));
-        log.pass(31);
+        log.advanceSeconds(31);
         assertEquals("null", log.ask("LOCK GET /jobs/nightly"), "the lock expires without a renewal");
     }
 
     @Test
-    void aWaitIsOverWhenItSays() {
+    void blockedAcquireReturnsNullAfterItsTimeout() {
         assertEquals("1", log.ask("LOCK ACQUIRE /a"));
         assertEquals("null", log.ask("LOCK ACQUIRE /a WAIT 0"));
-        Call waits = log.send("LOCK ACQUIRE /a WAIT 1.5");
-        log.pass(1);
+        PendingCommand waits = log.send("LOCK ACQUIRE /a WAIT 1.5");
+        log.advanceSeconds(1);
         assertTrue(waits.isOpen());
-        log.pass(1.1);
+        log.advanceSeconds(1.1);
         assertEquals("null", waits.answer);
-        assertEquals(3, log.part.locks.sessions.all().size());
+        assertEquals(3, log.feature.locks.sessions.all().size());
     }
 
     @Test
-    void aHolderOfALockCanAcquireItAgain() {
+    void lockHolderCanAcquireItAgain() {
         String mine = "LOCK ACQUIRE /a SESSION " + one + " REQUEST ";
         assertEquals("1", log.ask(mine + 1));
         assertEquals("1", log.ask(mine + 2));
-        Call other = log.send("LOCK ACQUIRE /a SESSION " + one + " AS other REQUEST 3");
+        PendingCommand other = log.send("LOCK ACQUIRE /a SESSION " + one + " AS other REQUEST 3");
         assertEquals("1", log.ask("LOCK RELEASE /a 1 REQUEST 2"));
         assertEquals("0", log.ask("LOCK RELEASE /a 1 REQUEST 2"));
         assertTrue(other.isOpen());
@@ -66,12 +66,12 @@ class LockCommandsTest {
     }
 
     @Test
-    void readersShareAndDoNotPassAWriter() {
+    void readersShareLockButDoNotOvertakeWaitingWriter() {
         String a = log.ask("LOCK ACQUIRE /a SHARED SESSION " + one);
         assertEquals("2", log.ask("LOCK ACQUIRE /a SHARED SESSION " + two));
         assertTrue(log.ask("LOCK ACQUIRE /a SESSION " + two).startsWith("ERR you hold this lock SHARED"));
-        Call writer = log.send("LOCK ACQUIRE /a");
-        Call reader = log.send("LOCK ACQUIRE /a SHARED");
+        PendingCommand writer = log.send("LOCK ACQUIRE /a");
+        PendingCommand reader = log.send("LOCK ACQUIRE /a SHARED");
         log.ask("LOCK RELEASE /a " + a);
         assertTrue(writer.isOpen());
         log.ask("LOCK RELEASE /a 2");
@@ -82,10 +82,10 @@ class LockCommandsTest {
     }
 
     @Test
-    void aPlaceIsKeptWithoutAConnection() {
+    void queuedClaimKeepsItsPositionWithoutConnection() {
         log.ask("LOCK ACQUIRE /a SESSION " + one);
         assertEquals("null", log.ask("LOCK ACQUIRE /a SESSION " + two + " QUEUE"));
-        Call later = log.send("LOCK ACQUIRE /a");
+        PendingCommand later = log.send("LOCK ACQUIRE /a");
         log.ask("LOCK RELEASE /a 1");
         assertEquals("2", log.ask("LOCK ACQUIRE /a SESSION " + two));
         assertTrue(later.isOpen());
@@ -94,57 +94,57 @@ class LockCommandsTest {
     }
 
     @Test
-    void whereNothingCanWaitTheSameCommandCanBeSentAgain() {
+    void acquireThatCannotBlockFailsWithBusyAndCanBeRetried() {
         log.ask("LOCK ACQUIRE /a SESSION " + one);
         String second = "LOCK ACQUIRE /a SESSION " + two + " REQUEST 1";
-        assertTrue(String.valueOf(log.askWhereNothingWaits(second)).startsWith("BUSY "));
-        Call waits = log.send(second);
+        assertTrue(String.valueOf(log.askWithoutBlocking(second)).startsWith("BUSY "));
+        PendingCommand waits = log.send(second);
         log.ask("LOCK RELEASE /a 1");
         assertEquals("2", waits.answer);
     }
 
     @Test
-    void aWaiterHearsThatItsSessionHasEnded() {
+    void blockedAcquireFailsWhenItsSessionEnds() {
         log.ask("LOCK ACQUIRE /a SESSION " + one);
-        Call waits = log.send("LOCK ACQUIRE /a SESSION " + two);
+        PendingCommand waits = log.send("LOCK ACQUIRE /a SESSION " + two);
         log.ask("SESSION CLOSE " + two);
         assertTrue(String.valueOf(waits.answer).startsWith("ENDED "));
     }
 
     @Test
-    void anElectionNamesItsLeader() {
-        Call observer = log.send("ELECTION OBSERVE /leader 0");
+    void electionReportsItsLeaderToObservers() {
+        PendingCommand observer = log.send("ELECTION OBSERVE /leader 0");
         assertEquals("null", log.ask("ELECTION LEADER /leader"));
         assertEquals("1", log.ask("ELECTION CAMPAIGN /leader host1:80 SESSION " + one));
         String leader = "{4} value host1:80 token 1 session " + one + " label one";
         assertEquals(leader, observer.answer);
         assertEquals(leader, log.ask("ELECTION LEADER /leader"));
         observer = log.send("ELECTION OBSERVE /leader 1");
-        Call second = log.send("ELECTION CAMPAIGN /leader host2:80 SESSION " + two);
+        PendingCommand second = log.send("ELECTION CAMPAIGN /leader host2:80 SESSION " + two);
         assertTrue(observer.isOpen());
         log.ask("ELECTION RESIGN /leader 1");
         assertEquals("2", second.answer);
         assertTrue(String.valueOf(observer.answer).startsWith("{4} value host2:80 token 2"));
-        Call impatient = log.send("ELECTION OBSERVE /leader 2 WAIT 1");
-        log.pass(1.5);
+        PendingCommand impatient = log.send("ELECTION OBSERVE /leader 2 WAIT 1");
+        log.advanceSeconds(1.5);
         assertEquals("null", impatient.answer);
     }
 
     @Test
-    void aSemaphoreGivesPermitsInOrder() {
+    void semaphoreGrantsPermitsInOrderOfArrival() {
         assertTrue(log.ask("SEMAPHORE ACQUIRE /s").contains("SEMAPHORE SET /s"));
         log.ask("SEMAPHORE SET /s 3");
         assertEquals("1", log.ask("SEMAPHORE ACQUIRE /s PERMITS 2"));
-        Call two = log.send("SEMAPHORE ACQUIRE /s PERMITS 2");
-        Call single = log.send("SEMAPHORE ACQUIRE /s");
+        PendingCommand two = log.send("SEMAPHORE ACQUIRE /s PERMITS 2");
+        PendingCommand single = log.send("SEMAPHORE ACQUIRE /s");
         assertTrue(single.isOpen(), "a small request does not pass a large one");
         assertTrue(log.ask("SEMAPHORE ACQUIRE /s PERMITS 4").startsWith("ERR /s has only 3 permits"));
         log.ask("SEMAPHORE SET /s 5");
         assertEquals("2", two.answer);
         assertEquals("3", single.answer);
         assertTrue(log.ask("SEMAPHORE DELETE /s").startsWith("INUSE "));
-        Call large = log.send("SEMAPHORE ACQUIRE /s PERMITS 5");
-        Call small = log.send("SEMAPHORE ACQUIRE /s PERMITS 1");
+        PendingCommand large = log.send("SEMAPHORE ACQUIRE /s PERMITS 5");
+        PendingCommand small = log.send("SEMAPHORE ACQUIRE /s PERMITS 1");
         log.ask("SEMAPHORE SET /s 4");
         assertEquals("null", large.answer, "a request for more permits than exist is dropped");
         assertTrue(small.isOpen());
@@ -157,30 +157,32 @@ class LockCommandsTest {
     }
 
     @Test
-    void aBarrierOpensForAsManyAsItSays() {
-        Call first = log.send("BARRIER AWAIT /b 3 SESSION " + one + " REQUEST 1");
-        Call gone = log.send("BARRIER AWAIT /b 3");
-        log.leave(gone);
+    void barrierOpensWhenAllPartiesHaveArrived() {
+        PendingCommand first = log.send("BARRIER AWAIT /b 3 SESSION " + one + " REQUEST 1");
+        PendingCommand gone = log.send("BARRIER AWAIT /b 3");
+        log.disconnect(gone);
         assertTrue(log.ask("BARRIER AWAIT /b 2").startsWith("ERR the barrier /b is waiting for 3"));
-        log.pass(6);
-        Call second = log.send("BARRIER AWAIT /b 3");
+        log.advanceSeconds(6);
+        PendingCommand second = log.send("BARRIER AWAIT /b 3");
         assertTrue(first.isOpen(), "a party that has left does not count");
         assertEquals("3", log.ask("BARRIER AWAIT /b 3"));
         assertEquals("1", first.answer);
         assertEquals("2", second.answer);
         assertEquals("1", log.ask("BARRIER AWAIT /b 3 SESSION " + one + " REQUEST 1"), "a retry after a lost reply");
-        assertTrue(log.send("BARRIER AWAIT /b 3 SESSION " + one + " REQUEST 2").isOpen(), "a new request waits for the next round");
+        assertTrue(
+                log.send("BARRIER AWAIT /b 3 SESSION " + one + " REQUEST 2").isOpen(),
+                "a new request waits for the next round");
     }
 
     @Test
-    void partiesThatEnterTogetherLeaveTogether() {
-        Call first = log.send("BARRIER ENTER /b 2");
+    void doubleBarrierPartiesEnterAndLeaveTogether() {
+        PendingCommand first = log.send("BARRIER ENTER /b 2");
         assertEquals("2", log.ask("BARRIER ENTER /b 2 SESSION " + one));
         assertEquals("1", first.answer);
-        Call third = log.send("BARRIER ENTER /b 2");
-        Call fourth = log.send("BARRIER ENTER /b 2");
+        PendingCommand third = log.send("BARRIER ENTER /b 2");
+        PendingCommand fourth = log.send("BARRIER ENTER /b 2");
         assertTrue(fourth.isOpen(), "the others are still inside");
-        Call leaves = log.send("BARRIER LEAVE /b 1");
+        PendingCommand leaves = log.send("BARRIER LEAVE /b 1");
         assertTrue(leaves.isOpen());
         assertTrue(log.send("BARRIER LEAVE /b 1").isOpen(), "a retry after a lost reply");
         assertEquals("null", log.ask("BARRIER LEAVE /b 1 WAIT 0"));
@@ -192,7 +194,7 @@ class LockCommandsTest {
     }
 
     @Test
-    void everybodyCanSeeHoldersAndWaiters() {
+    void getAndListShowHoldersAndWaiters() {
         log.ask("LOCK ACQUIRE /a/b SESSION " + one);
         log.send("LOCK ACQUIRE /a/b SESSION " + two + " AS thread-3");
         log.ask("LOCK ACQUIRE /c");
@@ -231,15 +233,15 @@ class LockCommandsTest {
             LOCK TAKE /a                          | ERR unknown subcommand 'TAKE'. Try LOCK HELP.
             LOCK ACQUIRE                          | ERR wrong number of arguments
             """)
-    void errorsSayWhatToDo(String line, String error) {
+    void errorRepliesExplainTheExpectedSyntax(String line, String error) {
         String answer = log.ask(line);
         assertTrue(answer.startsWith(error), answer);
     }
 
     @Test
-    void aPathStandsForOneKindOfThing() {
+    void pathInUseAsLockCannotBeUsedAsElection() {
         log.ask("LOCK ACQUIRE /a");
         assertEquals("WRONGTYPE /a is in use as lock, not as election", log.ask("ELECTION CAMPAIGN /a x"));
-        assertEquals(3, log.part.locks.sessions.all().size(), "the refused command leaves no session behind");
+        assertEquals(3, log.feature.locks.sessions.all().size(), "the refused command leaves no session behind");
     }
 }

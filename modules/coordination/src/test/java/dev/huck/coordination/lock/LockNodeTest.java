@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.coordination.Coordinator;
-import dev.huck.coordination.Shell;
+import dev.huck.coordination.CoordinatorShell;
 import dev.huck.raft.api.Client;
 import dev.huck.raft.api.Result;
 import dev.huck.raft.testkit.solo.SoloNode;
@@ -26,14 +26,14 @@ class LockNodeTest {
     }
 
     @Test
-    void aClientThatLeavesWhileItWaitsIsPassedOver() throws Exception {
+    void clientThatDisconnectsWhileBlockedIsSkipped() throws Exception {
         try (SoloNode node = new SoloNode(folder, Coordinator::new);
                 Client owner = node.client();
                 Client next = node.client()) {
-            assertEquals("1", Shell.text(acquire(owner).join()));
+            assertEquals("1", CoordinatorShell.text(acquire(owner).join()));
             Client gone = node.client();
             acquire(gone);
-            while (!Shell.text(owner.send("LOCK", "GET", "/job")
+            while (!CoordinatorShell.text(owner.send("LOCK", "GET", "/job")
                             .toCompletableFuture()
                             .join())
                     .contains("waiters [[")) {
@@ -44,11 +44,11 @@ class LockNodeTest {
             assertFalse(waits.isDone());
             assertEquals(
                     "1",
-                    Shell.text(owner.send("LOCK", "RELEASE", "/job", 1)
+                    CoordinatorShell.text(owner.send("LOCK", "RELEASE", "/job", 1)
                             .toCompletableFuture()
                             .join()));
-            assertEquals("3", Shell.text(waits.join()), "2 was for the client that has left");
-            String shown = Shell.text(
+            assertEquals("3", CoordinatorShell.text(waits.join()), "2 was for the client that has left");
+            String shown = CoordinatorShell.text(
                     next.send("LOCK", "GET", "/job").toCompletableFuture().join());
             assertTrue(shown.contains("token 3"), shown);
         }

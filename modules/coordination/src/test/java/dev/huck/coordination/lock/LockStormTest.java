@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Tests locks on simulated clusters with injected faults. {@link Invariants} checks the state after each command, and
- * each lock holder writes to the protected {@link Resource}. {@code -Dhuck.storm.seeds=1000} runs more seeds.
+ * Tests locks on simulated clusters with injected faults. {@link LockInvariants} checks the state after each command, and
+ * each lock holder writes to the protected {@link FencedResource}. {@code -Dhuck.storm.seeds=1000} runs more seeds.
  */
 @Tag("long")
 @Timeout(value = 1, unit = TimeUnit.HOURS) // Long enough for a thousand seeds.
@@ -24,7 +24,7 @@ class LockStormTest {
      * reply.
      */
     private static Storm storm() {
-        return Storm.of(LockMachine::new)
+        return Storm.of(LockOnlyStateMachine::new)
                 .from(FROM)
                 .seeds(SEEDS)
                 .comparingStatesEvery(100)
@@ -32,22 +32,22 @@ class LockStormTest {
     }
 
     @Test
-    void anOwnerThatRenewsInTimeKeepsWhatItHolds() {
+    void ownerThatRenewsInTimeKeepsItsLocks() {
         storm().without("wall-clock", "wild-clock")
                 .programs(random -> owners(random, true))
                 .run();
     }
 
     @Test
-    void tokensOnlyGrowWhateverClocksDo() {
+    void tokensIncreaseDespiteClockJumps() {
         storm().programs(random -> owners(random, false)).run();
     }
 
     /** Creates five lock owners. The first one dies at the end, and its locks must pass to the others. */
-    private static List<Owner> owners(RandomGenerator random, boolean clocksAreGood) {
-        Resource resource = new Resource();
+    private static List<LockOwnerClient> owners(RandomGenerator random, boolean clocksAreGood) {
+        FencedResource resource = new FencedResource();
         return IntStream.range(0, 5)
-                .mapToObj(i -> new Owner(random, resource, clocksAreGood, i == 0))
+                .mapToObj(i -> new LockOwnerClient(random, resource, clocksAreGood, i == 0))
                 .toList();
     }
 }

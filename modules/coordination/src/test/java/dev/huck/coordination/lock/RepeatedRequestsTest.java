@@ -3,12 +3,12 @@ package dev.huck.coordination.lock;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.coordination.lock.Log.Call;
+import dev.huck.coordination.lock.FakeLockEngine.PendingCommand;
 import org.junit.jupiter.api.Test;
 
 /** Tests a session that acquires the same path more than once. */
 class RepeatedRequestsTest {
-    private final Log log = new Log(1, () -> {});
+    private final FakeLockEngine log = new FakeLockEngine(1, () -> {});
     private final String session = " SESSION " + log.ask("SESSION OPEN");
 
     private void assertRefused(String error, String line) {
@@ -17,10 +17,10 @@ class RepeatedRequestsTest {
     }
 
     @Test
-    void oneReleaseDoesNotFreeALockThatIsHeldTwice() {
+    void singleReleaseDoesNotFreeLockAcquiredTwice() {
         log.ask("LOCK ACQUIRE /a REQUEST 1" + session);
         log.ask("LOCK ACQUIRE /a REQUEST 2" + session);
-        Call other = log.send("LOCK ACQUIRE /a");
+        PendingCommand other = log.send("LOCK ACQUIRE /a");
         assertRefused("ERR this token was acquired 2 times", "LOCK RELEASE /a 1");
         assertEquals("1", log.ask("LOCK RELEASE /a 1 REQUEST 2"));
         assertTrue(other.isOpen());
@@ -29,7 +29,7 @@ class RepeatedRequestsTest {
     }
 
     @Test
-    void permitsThatAreNotCountedAreNotConfirmed() {
+    void repeatedRequestWithMorePermitsIsRefused() {
         log.ask("SEMAPHORE SET /s 6");
         assertEquals("1", log.ask("SEMAPHORE ACQUIRE /s" + session));
         assertEquals("1", log.ask("SEMAPHORE ACQUIRE /s" + session));
@@ -39,7 +39,7 @@ class RepeatedRequestsTest {
     }
 
     @Test
-    void aCandidateHasOneValue() {
+    void candidateCannotCampaignWithSecondValue() {
         assertEquals("1", log.ask("ELECTION CAMPAIGN /e old" + session));
         assertRefused("ERR you already campaign", "ELECTION CAMPAIGN /e new" + session);
         assertRefused("ERR you already campaign", "ELECTION CAMPAIGN /e new REQUEST 1" + session);
@@ -48,7 +48,7 @@ class RepeatedRequestsTest {
     }
 
     @Test
-    void aRepeatDoesNotChangeTheMode() {
+    void repeatedRequestCannotChangeLockMode() {
         log.ask("LOCK ACQUIRE /a" + session);
         assertRefused("ERR this repeats a request that was not SHARED", "LOCK ACQUIRE /a SHARED" + session);
         assertEquals("1", log.ask("LOCK ACQUIRE /a SHARED REQUEST 1" + session));

@@ -2,7 +2,7 @@ package dev.huck.coordination.tree;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.coordination.Shell;
+import dev.huck.coordination.CoordinatorShell;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -16,11 +16,11 @@ class CasCommandTest {
     @TempDir
     Path folder;
 
-    private Shell shell;
+    private CoordinatorShell shell;
 
     @BeforeEach
     void start() throws IOException {
-        shell = new Shell(folder);
+        shell = new CoordinatorShell(folder);
         shell.ask("create set /members");
         shell.ask("create queue /jobs/urgent");
         shell.ask("blob put /config/colour blue");
@@ -32,7 +32,7 @@ class CasCommandTest {
     }
 
     @Test
-    void makesAllChangesTogether() {
+    void casAppliesAllOperationsAtomically() {
         assertEquals(
                 "[[true 1] [OK 1] [OK 0] [OK 1]]",
                 shell.ask(
@@ -43,13 +43,13 @@ class CasCommandTest {
     }
 
     @Test
-    void aDirectoryGuardsAllBelowIt() {
+    void guardOnDirectoryDetectsChangeOfDescendant() {
         assertEquals("[OK 0]", shell.ask("blob put /config/size 5"));
         assertEquals("CONFLICT /config has version 1, not 0", shell.ask("cas /config 0 then blob put /config/size 6"));
     }
 
     @Test
-    void onlyTheHolderOfALockMakesItsChanges() {
+    void lockGuardAdmitsOnlyTheCurrentHolder() {
         assertEquals("1", shell.ask("lock acquire /paint"));
         String change = " then blob put /config/colour ";
         assertEquals("[[OK 1]]", shell.ask("cas lock /paint 1 /config 0" + change + "red"));
@@ -77,7 +77,7 @@ class CasCommandTest {
                 "cas /members 0 then ls | ERR 'ls' begins no change that CAS can make; it can create, delete, blob put,"
                         + " queue push, queue pop, set insert, set remove, key put, key delete",
             })
-    void changesAllOrNothing(String command, String error) {
+    void failedCasChangesNothing(String command, String error) {
         assertEquals(error, shell.ask(command));
         assertEquals(
                 "[/config 0 /config/colour 0 /jobs 0 /jobs/urgent 0 /members 0]", shell.ask("ls"), "nothing was done");

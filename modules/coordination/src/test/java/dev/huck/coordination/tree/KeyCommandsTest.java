@@ -3,7 +3,7 @@ package dev.huck.coordination.tree;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.coordination.Shell;
+import dev.huck.coordination.CoordinatorShell;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -17,11 +17,11 @@ class KeyCommandsTest {
     @TempDir
     Path folder;
 
-    private Shell shell;
+    private CoordinatorShell shell;
 
     @BeforeEach
     void start() throws IOException {
-        shell = new Shell(folder);
+        shell = new CoordinatorShell(folder);
     }
 
     @AfterEach
@@ -34,7 +34,7 @@ class KeyCommandsTest {
     }
 
     @Test
-    void tellsWhatIsKnownAboutAValue() {
+    void keyRepliesIncludeValueMetadata() {
         assertEquals(
                 "[value world type text/plain kind blob created 1 updated 1 parent / version 0 index 1 previous (nil)]",
                 ask("KEY PUT /hello world"));
@@ -52,7 +52,7 @@ class KeyCommandsTest {
     }
 
     @Test
-    void directoriesAreThereAsLongAsSomethingIsInThem() {
+    void directoryExistsOnlyWhileItHasDescendants() {
         ask("KEY PUT /a/b/c 1");
         assertEquals("[value (nil) kind directory parent /a version 0 index 1]", ask("KEY GET /a/b"));
         ask("KEY DELETE /a/b/c");
@@ -61,14 +61,14 @@ class KeyCommandsTest {
     }
 
     @Test
-    void whatMustExistIsDeletedOnce() {
+    void deleteIfExistsSucceedsOnlyOnce() {
         ask("KEY PUT /hello world");
         assertTrue(ask("KEY DELETE /hello IF EXISTS").startsWith("[value world "));
         assertEquals("CONFLICT /hello does not exist", ask("KEY DELETE /hello IF EXISTS"));
     }
 
     @Test
-    void whatIsBelowIsDeletedFirst() {
+    void deletionEventsOfChildrenPrecedeThatOfParent() {
         ask("KEY PUT /hello world");
         ask("KEY PUT /hello/joe mike");
         assertTrue(ask("KEY DELETE /hello").startsWith("[value world "));
@@ -110,7 +110,7 @@ class KeyCommandsTest {
                 "CHANGES -1 | ERR the number of a change must be a whole number, 0 or more",
                 "CHANGES 0 COUNT 0 | ERR COUNT must be a whole number from 1 to 10000",
             })
-    void refusesWithAReason(String command, String error) {
+    void invalidKeyCommandIsRefusedWithReason(String command, String error) {
         ask("KEY PUT /there 0");
         assertEquals(error, ask(command));
         assertTrue(ask("KEY GET / CHILDREN").contains("version 1 index 1 children [[value 0 "), "nothing was done");

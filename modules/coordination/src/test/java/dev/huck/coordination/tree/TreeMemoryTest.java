@@ -2,11 +2,11 @@ package dev.huck.coordination.tree;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.coordination.tree.state.Content;
-import dev.huck.coordination.tree.state.Draft;
-import dev.huck.coordination.tree.state.Item;
-import dev.huck.coordination.tree.state.Tree;
+import dev.huck.coordination.tree.state.NodeContent;
+import dev.huck.coordination.tree.state.StoredItem;
 import dev.huck.coordination.tree.state.TreePath;
+import dev.huck.coordination.tree.state.TreeStore;
+import dev.huck.coordination.tree.state.TreeTransaction;
 import dev.huck.raft.api.ReadContext;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -29,14 +29,14 @@ class TreeMemoryTest {
     };
 
     @Test
-    void aMillionNodesTakeLessThan500Megabytes() {
+    void treeNodeTakesLessThan500Bytes() {
         long before = used();
-        Tree tree = new Tree();
+        TreeStore tree = new TreeStore();
         for (int i = 0; i < NODES; i++) {
-            Draft draft = new Draft(tree.state(), START);
+            TreeTransaction draft = new TreeTransaction(tree.state(), START);
             byte[] value = Integer.toString(i).getBytes(StandardCharsets.UTF_8);
             TreePath path = TreePath.of("/services/" + i / 1_000 + "/instance-" + i % 1_000);
-            draft.put(path, new Content.Blob(value, Content.Blob.TEXT), Item.STAYS, false);
+            draft.put(path, new NodeContent.Blob(value, NodeContent.Blob.TEXT), StoredItem.NO_DEADLINE, false);
             tree.restore(draft.state(), List.of());
         }
         long bytes = (used() - before) / NODES;

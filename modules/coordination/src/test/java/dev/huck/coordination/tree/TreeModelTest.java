@@ -4,14 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.huck.coordination.tree.state.Content;
-import dev.huck.coordination.tree.state.Draft;
-import dev.huck.coordination.tree.state.Dump;
-import dev.huck.coordination.tree.state.Event;
-import dev.huck.coordination.tree.state.Item;
-import dev.huck.coordination.tree.state.Node;
-import dev.huck.coordination.tree.state.Tree;
+import dev.huck.coordination.tree.state.ChangeEvent;
+import dev.huck.coordination.tree.state.NodeContent;
+import dev.huck.coordination.tree.state.StoredItem;
+import dev.huck.coordination.tree.state.TreeNode;
 import dev.huck.coordination.tree.state.TreePath;
+import dev.huck.coordination.tree.state.TreeSnapshotCodec;
+import dev.huck.coordination.tree.state.TreeStore;
+import dev.huck.coordination.tree.state.TreeTransaction;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.ReadContext;
 import java.io.ByteArrayInputStream;
@@ -35,7 +35,7 @@ class TreeModelTest {
     /** The model's entry for one path. */
     private record Value(String kind, int number, long deadline) {}
 
-    private record At(long nanos) implements ReadContext {
+    private record FixedTimeContext(long nanos) implements ReadContext {
         @Override
         public long index() {
             return nanos;
@@ -43,7 +43,7 @@ class TreeModelTest {
     }
 
     private final Map<String, Value> model = new TreeMap<>();
-    private final Tree tree = new Tree();
+    private final TreeStore tree = new TreeStore();
     /** The contents that each node had at each of its versions. */
     private final Map<String, String> contents = new HashMap<>();
 
@@ -51,7 +51,7 @@ class TreeModelTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5})
-    void theTreeHasWhatWasStored(int seed) throws IOException {
+    void treeMatchesModelAfterRandomChanges(int seed) throws IOException {
         Random random = new Random(seed);
         for (int step = 1; step <= STEPS; step++) {
             now += random.nextInt(3);
@@ -62,7 +62,7 @@ class TreeModelTest {
                 put(path, step, random);
             }
             model.values().removeIf(value -> value.deadline() <= now);
-            check(new At(now));
+            check(new FixedTimeContext(now));
             if (step % 100 == 0) {
                 restoredIsTheSame();
             }
@@ -80,13 +80,13 @@ class TreeModelTest {
     private void put(TreePath path, int number, Random random) {
         String kind = List.of("blob", "blob", "set", "queue").get(random.nextInt(4));
         byte[] bytes = Integer.toString(number).getBytes(java.nio.charset.StandardCharsets.UTF_8);
-        Content content =
+        NodeContent content =
                 switch (kind) {
-                    case "blob" -> new Content.Blob(bytes, Content.Blob.TEXT);
-                    case "set" -> Content.Members.NONE.plus(bytes);
-                    default -> Content.Queue.NONE.plus(bytes);
+                    case "blob" -> new NodeContent.Blob(bytes, NodeContent.Blob.TEXT);
+                    case "set" -> NodeContent.ValueSet.EMPTY.plus(bytes);
+                    default -> NodeContent.ValueQueue.EMPTY.plus(bytes);
                 };
-        long deadline = random.nextInt(3) == 0 ? now + 1 + random.nextInt(20) : Item.STAYS;
+        long deadline = random.nextInt(3) == 0 ? now + 1 + random.nextInt(20) : StoredItem.NO_DEADLINE;
         model.values().removeIf(value -> value.deadline() <= now);
         boolean fits = model.entrySet().stream().allMatch(entry -> {
             TreePath other = TreePath.of(entry.getKey());
@@ -106,7 +106,7 @@ class TreeModelTest {
         model.values().removeIf(value -> value.deadline() <= now);
         boolean exists = model.keySet()
                 .removeIf(key -> key.equals(path.text()) || TreePath.of(key).isBelow(path));
-        Draft draft = new Draft(tree.state(), new At(now));
+        TreeTransaction draft = new TreeTransaction(tree.state(), new FixedTimeContext(now));
         draft.removeExpired(Integer.MAX_VALUE);
         assertEquals(exists, draft.find(path) != null, path.text());
         if (exists) {
@@ -114,8 +114,8 @@ class TreeModelTest {
         }
     }
 
-    private void change(boolean succeeds, java.util.function.Consumer<Draft> edit) {
-        Draft draft = new Draft(tree.state(), new At(now));
+    private void change(boolean succeeds, java.util.function.Consumer<TreeTransaction> edit) {
+        TreeTransaction draft = new TreeTransaction(tree.state(), new FixedTimeContext(now));
         draft.removeExpired(Integer.MAX_VALUE);
         if (!succeeds) {
             assertThrows(CommandException.class, () -> edit.accept(draft));
@@ -123,7 +123,7 @@ class TreeModelTest {
         }
         edit.accept(draft);
         long before = tree.state().newest();
-        for (Event event : draft.events()) {
+        for (ChangeEvent event : draft.events()) {
             assertEquals(++before, event.id());
         }
         tree.restore(draft.state(), draft.events());
@@ -131,7 +131,7 @@ class TreeModelTest {
 
     private void check(ReadContext context) {
         Map<String, Value> found = new TreeMap<>();
-        look("/", tree.state().root(), context, found);
+        collect("/", tree.state().root(), context, found);
         assertEquals(model, found);
     }
 
@@ -139,39 +139,39 @@ class TreeModelTest {
      * Collects the items of a subtree, and returns the subtree as text. The same version must always have the same
      * text.
      */
-    private String look(String path, Node node, ReadContext context, Map<String, Value> found) {
+    private String collect(String path, TreeNode node, ReadContext context, Map<String, Value> found) {
         StringBuilder all = new StringBuilder();
-        Item item = node.item();
+        StoredItem item = node.item();
         if (item != null) {
             Value value = new Value(item.content().kind(), number(item.content()), item.deadline());
             all.append(value);
-            if (!item.isOver(context)) {
+            if (!item.isExpired(context)) {
                 found.put(path, value);
             }
         }
         node.children().forEach((name, child) -> {
-            String below = TreePath.below(path, name);
-            all.append(below).append(look(below, child, context, found));
+            String below = TreePath.child(path, name);
+            all.append(below).append(collect(below, child, context, found));
         });
         String known = contents.putIfAbsent(path + " " + node.version(), all.toString());
         assertEquals(known == null ? all.toString() : known, all.toString(), path + " has had this version before");
         return all.toString();
     }
 
-    private static int number(Content content) {
-        byte[] bytes = content instanceof Content.Blob blob
+    private static int number(NodeContent content) {
+        byte[] bytes = content instanceof NodeContent.Blob blob
                 ? blob.bytes()
-                : content instanceof Content.Members set
+                : content instanceof NodeContent.ValueSet set
                         ? set.values().first()
-                        : ((Content.Queue) content).values().get(0);
+                        : ((NodeContent.ValueQueue) content).values().get(0);
         return Integer.parseInt(new String(bytes, java.nio.charset.StandardCharsets.UTF_8));
     }
 
     private void restoredIsTheSame() throws IOException {
         byte[] written = write(tree);
-        Tree restored = new Tree();
+        TreeStore restored = new TreeStore();
         DataInputStream in = new DataInputStream(new ByteArrayInputStream(written));
-        Dump.read(in, restored);
+        TreeSnapshotCodec.read(in, restored);
         assertEquals(0, in.available(), "the section must be read exactly, as other sections follow");
         assertArrayEquals(written, write(restored));
         assertEquals(tree.state().items(), restored.state().items());
@@ -180,9 +180,9 @@ class TreeModelTest {
                 new ArrayList<>(restored.state().deadlines()));
     }
 
-    private static byte[] write(Tree tree) throws IOException {
+    private static byte[] write(TreeStore tree) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        Dump.write(tree.state(), tree.window().events(), new DataOutputStream(bytes));
+        TreeSnapshotCodec.write(tree.state(), tree.history().events(), new DataOutputStream(bytes));
         return bytes.toByteArray();
     }
 }

@@ -37,7 +37,7 @@ class TreeStormTest {
             "changes 0 count 5");
 
     @Test
-    void everyNodeHasTheSameTreeWhateverHappens() {
+    void allNodesHaveTheSameTreeDespiteFaults() {
         Storm.of(Coordinator::new)
                 .commands(TreeStormTest::command)
                 .seeds(Integer.getInteger("huck.storm.seeds", 10))

@@ -27,7 +27,7 @@ final class MdnsDiscovery implements Discovery {
     private static final String TYPE = "_huck._tcp.local.";
     private static final String CLUSTER = "cluster";
     private static final String ADDRESS = "address";
-    private static final long AGAIN_MILLIS = TimeUnit.SECONDS.toMillis(5);
+    private static final long RETRY_INTERVAL_MILLIS = TimeUnit.SECONDS.toMillis(5);
 
     private final String cluster;
     private final String node;
@@ -36,7 +36,7 @@ final class MdnsDiscovery implements Discovery {
     private final Map<String, String> found = new ConcurrentHashMap<>();
 
     private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile boolean isAsked;
+    private volatile boolean wasPolled;
 
     MdnsDiscovery(String cluster, String node, String address) {
         this.cluster = cluster;
@@ -49,7 +49,7 @@ final class MdnsDiscovery implements Discovery {
 
     @Override
     public Set<String> found() {
-        isAsked = true;
+        wasPolled = true;
         return Set.copyOf(found.values());
     }
 
@@ -59,18 +59,18 @@ final class MdnsDiscovery implements Discovery {
     }
 
     private void run() {
-        String complaint = "";
+        String lastWarning = "";
         try {
             do {
                 try {
                     announce();
                 } catch (IOException | RuntimeException e) {
-                    if (!complaint.equals(String.valueOf(e.getMessage()))) {
-                        complaint = String.valueOf(e.getMessage());
-                        LOG.warn("multicast discovery has failed and will be retried: {}", complaint);
+                    if (!lastWarning.equals(String.valueOf(e.getMessage()))) {
+                        lastWarning = String.valueOf(e.getMessage());
+                        LOG.warn("multicast discovery has failed and will be retried: {}", lastWarning);
                     }
                 }
-            } while (!closed.await(AGAIN_MILLIS, TimeUnit.MILLISECONDS));
+            } while (!closed.await(RETRY_INTERVAL_MILLIS, TimeUnit.MILLISECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -89,11 +89,11 @@ final class MdnsDiscovery implements Discovery {
             multicast.registerService(
                     ServiceInfo.create(TYPE, node, at.port(), 0, 0, Map.of(CLUSTER, cluster, ADDRESS, address)));
             LOG.info("discovering other nodes of '{}' by multicast DNS on {}", cluster, own.getHostAddress());
-            Listener listener = new Listener(multicast);
+            AnnouncementListener listener = new AnnouncementListener(multicast);
             multicast.addServiceListener(TYPE, listener);
-            while (!closed.await(AGAIN_MILLIS, TimeUnit.MILLISECONDS)) {
-                if (isAsked) {
-                    isAsked = false;
+            while (!closed.await(RETRY_INTERVAL_MILLIS, TimeUnit.MILLISECONDS)) {
+                if (wasPolled) {
+                    wasPolled = false;
                     multicast.removeServiceListener(TYPE, listener);
                     multicast.addServiceListener(TYPE, listener);
                 }
@@ -102,10 +102,10 @@ final class MdnsDiscovery implements Discovery {
     }
 
     /** Records the nodes that appear and disappear. Called on the threads of JmDNS. */
-    private final class Listener implements ServiceListener {
+    private final class AnnouncementListener implements ServiceListener {
         private final JmDNS multicast;
 
-        Listener(JmDNS multicast) {
+        AnnouncementListener(JmDNS multicast) {
             this.multicast = multicast;
         }
 

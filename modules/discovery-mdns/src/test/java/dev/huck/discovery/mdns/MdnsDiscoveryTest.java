@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 /** Tests multicast DNS discovery, using only the loopback interface. */
 @Tag("ci")
 class MdnsDiscoveryTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private final DiscoveryProvider provider =
             Providers.choose(DiscoveryProvider.class, DiscoveryProvider::name, "mdns");
 
     private static void awaitFound(Set<String> expected, Discovery by) {
-        assertTimeoutPreemptively(PATIENCE, () -> {
+        assertTimeoutPreemptively(TIMEOUT, () -> {
             while (!new TreeSet<>(by.found()).equals(expected)) {
                 Thread.sleep(50);
             }
@@ -29,7 +29,7 @@ class MdnsDiscoveryTest {
     }
 
     @Test
-    void nodesOfOneNameFindEachOtherAndNoOthers() {
+    void nodesDiscoverOnlyNodesWithTheSameDiscoveryName() {
         String name = "test-" + ProcessHandle.current().pid();
         try (Discovery one = provider.open(name, "a1", "127.0.0.1:7001");
                 Discovery other = provider.open(name + "-other", "a2", "127.0.0.1:7002")) {

@@ -17,10 +17,10 @@ public final class RatisEngine implements Engine {
      * The java.util.logging logger of Ratis's bundled libraries, which are noisy. A strong reference is kept, because
      * garbage collection would reset the level.
      */
-    private static final Logger TALKATIVE = Logger.getLogger("org.apache.ratis.thirdparty");
+    private static final Logger THIRD_PARTY_LOGGER = Logger.getLogger("org.apache.ratis.thirdparty");
 
     static {
-        TALKATIVE.setLevel(Level.WARNING);
+        THIRD_PARTY_LOGGER.setLevel(Level.WARNING);
         // Otherwise Ratis would exit the whole process if its port is in use.
         ExitUtils.disableSystemExit();
     }
@@ -35,7 +35,7 @@ public final class RatisEngine implements Engine {
 
     @Override
     public boolean existsIn(Path directory) {
-        return NodeFolder.isIn(directory);
+        return NodeIdentityFile.existsIn(directory);
     }
 
     @Override

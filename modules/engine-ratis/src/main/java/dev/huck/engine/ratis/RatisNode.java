@@ -5,18 +5,18 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.Redirect;
 import dev.huck.raft.api.spi.Transport;
-import dev.huck.raft.core.cluster.Configuration;
-import dev.huck.raft.core.contract.Cluster;
-import dev.huck.raft.core.contract.NoMail;
-import dev.huck.raft.core.contract.ReplicatedMachine;
-import dev.huck.raft.core.env.Stage;
-import dev.huck.raft.core.host.FileTrouble;
-import dev.huck.raft.core.host.Host;
-import dev.huck.raft.core.host.RealEnvironment;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.engine.NoOpDigestChannel;
+import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.node.AbstractNode;
 import dev.huck.raft.core.node.ClientService;
-import dev.huck.raft.core.node.ServingNode;
-import dev.huck.raft.core.node.SnapshotPlan;
-import dev.huck.raft.core.storage.SnapshotFiles;
+import dev.huck.raft.core.node.SnapshotScheduler;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.jvm.IoErrors;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,34 +33,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A running node that replicates with Ratis. Creates, starts and stops the node's components. */
-final class RatisNode extends ServingNode {
+final class RatisNode extends AbstractNode {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
-    private static final long LOOK_NANOS = 10_000_000L;
-    private static final Duration MOVING = Duration.ofSeconds(2);
+    private static final long DRAIN_POLL_NANOS = 10_000_000L;
+    private static final Duration CLIENT_MOVE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Options options;
-    private final NodeFolder folder;
-    private final Host host;
+    private final NodeIdentityFile folder;
+    private final ProcessResources host;
     private final ClientService clients;
-    private final Replication replication;
-    private final Members members;
-    private final Changes changes;
+    private final RatisReplicator replication;
+    private final RatisCluster members;
+    private final RatisMembershipChanger changes;
     private final RatisServer ratis;
     private final ReplicatedMachine machine;
-    private final Founder founder;
+    private final InvitationHandler founder;
     private final AtomicBoolean closing = new AtomicBoolean();
-    /** Whether this node was the most recent leader. Used only by {@link #elected}. */
-    private boolean led;
+    /** Whether this node was the most recent leader. Used only by {@link #onLeaderElected}. */
+    private boolean wasLeader;
 
     static RatisNode open(Options options, Supplier<? extends Machine> machines) {
-        Unsupported.refuse(options);
-        Path data = NodeFolder.data(options.directory());
+        UnsupportedFeatures.refuse(options);
+        Path data = NodeIdentityFile.dataDirectory(options.directory());
         Options inside = options.toBuilder()
                 .directory(data)
-                .maxCommandBytes(Math.min(options.maxCommandBytes(), RatisSettings.LONGEST_COMMAND))
+                .maxCommandBytes(Math.min(options.maxCommandBytes(), RatisSettings.MAX_COMMAND_BYTES))
                 .build();
         CompletableFuture<RatisNode> opened = new CompletableFuture<>();
-        RealEnvironment environment = new RealEnvironment(inside, failuresOf(opened));
+        ProductionEnvironment environment = new ProductionEnvironment(inside, failureHandler(opened));
         Transport transport = null;
         try {
             transport = environment.openTransport();
@@ -69,7 +69,7 @@ final class RatisNode extends ServingNode {
             opened.complete(node);
             return node;
         } catch (IOException e) {
-            throw new HuckException.StorageFailed("ERR " + FileTrouble.describe(e), e);
+            throw new HuckException.StorageFailed("ERR " + IoErrors.describe(e), e);
         } finally {
             if (!opened.isDone()) {
                 Optional.ofNullable(transport).ifPresent(Transport::close);
@@ -81,50 +81,51 @@ final class RatisNode extends ServingNode {
     private RatisNode(
             Path directory,
             Options options,
-            RealEnvironment environment,
+            ProductionEnvironment environment,
             Transport transport,
             Supplier<? extends Machine> machines)
             throws IOException {
         this.options = options;
-        String address = advertised(options, transport);
+        String address = advertisedAddress(options, transport);
         long store = environment.random().nextLong() | 1;
-        this.folder = NodeFolder.open(
-                directory, new MemberName(store, address, options.id().orElse(address)));
+        this.folder = NodeIdentityFile.open(
+                directory, new RatisMemberId(store, address, options.id().orElse(address)));
         boolean isNew = folder.cluster() == null;
         if (isNew) {
             // Any existing data was left by an interrupted first start.
-            environment.disk().deleteFolder(RatisServer.LOG);
+            environment.disk().deleteFolder(RatisServer.LOG_FOLDER);
             environment.disk().deleteFolder("snapshots");
         }
-        SnapshotFiles snapshots = SnapshotFiles.open(environment.disk(), options.snapshotsKept());
+        SnapshotStore snapshots = SnapshotStore.open(environment.disk(), options.snapshotsKept());
         if (isNew && options.restore().isPresent()) {
-            Backup.restore(options.restore().get(), snapshots, machines);
+            RatisBackupRestorer.restore(options.restore().get(), snapshots, machines);
         }
         if (isNew && options.join().isEmpty()) {
-            folder.belongsTo(UUID.randomUUID(), NodeFolder.Origin.CREATED);
+            folder.setCluster(UUID.randomUUID(), NodeIdentityFile.JoinMode.CREATED);
         }
-        this.host = Host.of(environment, options, transport);
+        this.host = ProcessResources.of(environment, options, transport);
         this.clients = new ClientService(host, machines, snapshots, this::shutdown);
-        this.replication = new Replication(environment, options, this::fail, this::elected);
-        this.members = new Members(host, folder, snapshots);
-        this.machine =
-                clients.open(replication, members, new NoMail(folder.name().store()));
-        SnapshotLinks links = new SnapshotLinks(snapshots, options.directory());
-        Applier applier = new Applier(environment, snapshots, links, replication);
-        applier.machine(machine);
+        this.replication = new RatisReplicator(environment, options, this::fail, this::onLeaderElected);
+        this.members = new RatisCluster(host, folder, snapshots);
+        this.machine = clients.open(
+                replication, members, new NoOpDigestChannel(folder.name().store()));
+        RatisSnapshotStorage links = new RatisSnapshotStorage(snapshots, options.directory());
+        RatisStateMachine applier = new RatisStateMachine(environment, snapshots, links, replication);
+        applier.setMachine(machine);
         this.ratis = new RatisServer(folder, options, transport.address(), options.directory(), applier);
-        this.changes = new Changes(environment.stage("members"), options, folder, ratis);
-        SnapshotFiles.SnapshotInfo newest = snapshots.newest();
-        Agreed agreed = new Agreed(
+        this.changes = new RatisMembershipChanger(environment.newThread("members"), options, folder, ratis);
+        SnapshotStore.SnapshotInfo newest = snapshots.newest();
+        AgreedConfiguration agreed = new AgreedConfiguration(
                 options,
                 folder.name().store(),
                 machine.versions(),
                 newest == null ? Configuration.EMPTY : newest.configuration());
-        SnapshotPlan plan = new SnapshotPlan(options.snapshotEveryBytes(), machine);
-        this.founder = new Founder(options, environment.disk(), folder, snapshots, this::fail);
-        Parts parts = new Parts(machine, ratis, applier, changes, plan, agreed, founder);
-        replication.serve(parts, Backup.first(snapshots, machines).orElse(null));
-        members.serve(parts);
+        SnapshotScheduler plan = new SnapshotScheduler(options.snapshotEveryBytes(), machine);
+        this.founder = new InvitationHandler(options, environment.disk(), folder, snapshots, this::fail);
+        RatisComponents parts = new RatisComponents(machine, ratis, applier, changes, plan, agreed, founder);
+        replication.wire(
+                parts, RatisBackupRestorer.firstCommand(snapshots, machines).orElse(null));
+        members.wire(parts);
     }
 
     private void start() {
@@ -135,15 +136,15 @@ final class RatisNode extends ServingNode {
             ratis.close();
             changes.close();
             machine.close(() -> {});
-            machine.end();
+            machine.releaseResources();
             host.stop();
             throw e;
         }
         machine.start(ratis.lastIndex());
         host.transport().start(this);
         host.start(event -> options.listener().ifPresent(listener -> listener.happened(event)));
-        Stage stage = host.environment().stage("absences");
-        stage.execute(new Absences(stage, ratis, clients::client, replication::writeEmptyEntry)::watch);
+        EventThread stage = host.environment().newThread("absences");
+        stage.execute(new PeerMonitor(stage, ratis, clients::client, replication::writeEmptyEntry)::checkPeriodically);
         if (options.join().isPresent()) {
             changes.join(this::fail);
         }
@@ -151,19 +152,19 @@ final class RatisNode extends ServingNode {
 
     /** If this node has lost leadership and does not forward commands, redirects its clients to the new leader. */
     @SuppressWarnings("FutureReturnValueIgnored") // No caller waits for the clients to move.
-    private void elected(String leader) {
-        boolean replaced = led && !leader.equals(address());
-        led = leader.equals(address());
+    private void onLeaderElected(String leader) {
+        boolean replaced = wasLeader && !leader.equals(address());
+        wasLeader = leader.equals(address());
         host.metrics().add("leader_changes", 1);
         if (replaced && options.redirect() == Redirect.SENTINEL) {
             host.transport().leaveClients();
         } else if (replaced && !options.forward() && !closing.get()) {
-            host.transport().moveClients(leader, MOVING);
+            host.transport().moveClients(leader, CLIENT_MOVE_TIMEOUT);
         }
     }
 
     @Override
-    protected Host host() {
+    protected ProcessResources host() {
         return host;
     }
 
@@ -173,7 +174,7 @@ final class RatisNode extends ServingNode {
     }
 
     @Override
-    protected Cluster cluster() {
+    protected ClusterAdmin cluster() {
         return members;
     }
 
@@ -185,7 +186,7 @@ final class RatisNode extends ServingNode {
 
     @Override
     public boolean leads() {
-        return replication.leads();
+        return replication.isLeader();
     }
 
     @Override
@@ -205,7 +206,7 @@ final class RatisNode extends ServingNode {
     protected void abort(Throwable cause) {
         if (!closing.get()) {
             logFailure(cause);
-            end(problem(cause));
+            end(toHuckException(cause));
         }
     }
 
@@ -219,23 +220,23 @@ final class RatisNode extends ServingNode {
     }
 
     private void stop(@Nullable HuckException problem) {
-        members.stopping();
+        members.markStopping();
         try {
             if (problem == null) {
-                leave();
+                handOverAndDrain();
             }
             replication.stop();
             CompletableFuture<Void> ended = new CompletableFuture<>();
             machine.close(() -> ended.complete(null));
             ended.orTimeout(10, TimeUnit.SECONDS).exceptionally(late -> null).join();
-            machine.end();
-            members.stopped();
+            machine.releaseResources();
+            members.markStopped();
             changes.close();
-            if (ratis.size() > 1) {
-                founder.keep();
+            if (ratis.memberCount() > 1) {
+                founder.markUsed();
             }
             ratis.close();
-            founder.stopped();
+            founder.onRatisStopped();
         } catch (IOException | RuntimeException e) {
             LOG.warn("error while closing: {}", e.getMessage());
         }
@@ -248,22 +249,22 @@ final class RatisNode extends ServingNode {
      * Waits, each time with a short timeout, until another node leads, until the clients have moved, and until all
      * commands are answered.
      */
-    private void leave() {
+    private void handOverAndDrain() {
         try {
             if (ratis.successor() != null) {
-                ratis.handOver();
+                ratis.stepDown();
             }
         } catch (IOException e) {
             LOG.debug("no other node has taken over", e);
         }
         status().leader().filter(leader -> !leader.equals(address())).ifPresent(leader -> host.transport()
-                .moveClients(leader, MOVING)
+                .moveClients(leader, CLIENT_MOVE_TIMEOUT)
                 .toCompletableFuture()
                 .join());
         host.transport().stopClients();
         long end = System.nanoTime() + options.electionTimeoutMax().toNanos();
-        while ((!replication.isIdle() || machine.owesReceipts()) && System.nanoTime() - end < 0) {
-            LockSupport.parkNanos(LOOK_NANOS);
+        while ((!replication.isIdle() || machine.hasPendingDeliveryAcks()) && System.nanoTime() - end < 0) {
+            LockSupport.parkNanos(DRAIN_POLL_NANOS);
         }
     }
 }

@@ -1,6 +1,6 @@
 package dev.huck.engine.ratis;
 
-import dev.huck.engine.ratis.NodeFolder.Origin;
+import dev.huck.engine.ratis.NodeIdentityFile.JoinMode;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Options;
 import java.io.IOException;
@@ -51,12 +51,12 @@ import org.slf4j.LoggerFactory;
 /** The Ratis server in this process, and the clients that reach the Ratis servers of other nodes. Thread-safe. */
 final class RatisServer implements AutoCloseable {
     /** The folder of Ratis's own files. */
-    static final String LOG = "log";
+    static final String LOG_FOLDER = "log";
 
     private static final int ADMIN_ATTEMPTS = 100;
-    private static final int STRANGER_ATTEMPTS = 5;
+    private static final int NON_MEMBER_ATTEMPTS = 5;
     /** A placeholder peer id for a node of which only the address is known. */
-    private static final RaftPeerId ANY = RaftPeerId.valueOf("any");
+    private static final RaftPeerId ANY_PEER_ID = RaftPeerId.valueOf("any");
 
     private final RaftPeerId self;
     private final RaftProperties properties;
@@ -64,13 +64,13 @@ final class RatisServer implements AutoCloseable {
      * The members until the log holds a configuration. A learner must start as a learner: otherwise it starts an
      * election when the leader is gone, and Ratis then shuts it down.
      */
-    private final List<RaftPeer> first;
+    private final List<RaftPeer> initialMembers;
 
-    private final long silenceMillis;
+    private final long unresponsiveAfterMillis;
     private final RaftServer server;
     private final ClientId client = ClientId.randomId();
-    private final RaftClientRpc others;
-    private final AtomicLong calls = new AtomicLong(1L << 32);
+    private final RaftClientRpc peerRpc;
+    private final AtomicLong callIds = new AtomicLong(1L << 32);
     private volatile @Nullable RaftGroupId group;
 
     /**
@@ -79,12 +79,13 @@ final class RatisServer implements AutoCloseable {
      * @param folder holds the node's identity and its cluster
      * @param machine applies committed entries
      */
-    RatisServer(NodeFolder folder, Options options, String listen, Path data, StateMachine machine) throws IOException {
+    RatisServer(NodeIdentityFile folder, Options options, String listen, Path data, StateMachine machine)
+            throws IOException {
         self = folder.name().peerId();
         properties = RatisSettings.of(options, listen, data);
-        silenceMillis = options.electionTimeoutMax().toMillis();
-        boolean isNamed = folder.origin() != Origin.JOINED || options.learner();
-        first = isNamed ? List.of(folder.name().peer(folder.origin() != Origin.CREATED)) : List.of();
+        unresponsiveAfterMillis = options.electionTimeoutMax().toMillis();
+        boolean isNamed = folder.origin() != JoinMode.JOINED || options.learner();
+        initialMembers = isNamed ? List.of(folder.name().peer(folder.origin() != JoinMode.CREATED)) : List.of();
         UUID cluster = folder.cluster();
         RaftServer.Builder builder = RaftServer.newBuilder()
                 .setServerId(self)
@@ -93,11 +94,11 @@ final class RatisServer implements AutoCloseable {
                 .setOption(RaftStorage.StartupOption.RECOVER);
         if (cluster != null) {
             group = RaftGroupId.valueOf(cluster);
-            builder.setGroup(RaftGroup.valueOf(group, first));
+            builder.setGroup(RaftGroup.valueOf(group, initialMembers));
         }
         server = builder.build();
-        others = ClientFactory.cast(new GrpcFactory(new Parameters()))
-                .newRaftClientRpc(client, RatisSettings.impatient(properties, options));
+        peerRpc = ClientFactory.cast(new GrpcFactory(new Parameters()))
+                .newRaftClientRpc(client, RatisSettings.withShortRequestTimeout(properties, options));
     }
 
     void start() {
@@ -116,10 +117,10 @@ final class RatisServer implements AutoCloseable {
     }
 
     /** Adds this node to the Ratis group of a cluster whose members it does not know yet. */
-    void enter(UUID cluster) throws IOException {
+    void joinCluster(UUID cluster) throws IOException {
         RaftGroupId id = RaftGroupId.valueOf(cluster);
         RaftClientReply reply = server.groupManagement(GroupManagementRequest.newAdd(
-                client, self, calls.incrementAndGet(), RaftGroup.valueOf(id, first), false));
+                client, self, callIds.incrementAndGet(), RaftGroup.valueOf(id, initialMembers), false));
         if (!reply.isSuccess()) {
             throw new IOException("Ratis does not take part in the cluster", reply.getException());
         }
@@ -147,7 +148,7 @@ final class RatisServer implements AutoCloseable {
      * Reads a value from this node's Ratis division; empty if there is no division or the read fails. Ratis checks its
      * state for consistency without a lock, so it throws if the term ends or the log is closed during the read.
      */
-    <T> Optional<T> ask(Function<Division, T> question) {
+    <T> Optional<T> queryDivision(Function<Division, T> question) {
         try {
             return division().map(question);
         } catch (IllegalStateException | IllegalArgumentException e) {
@@ -161,7 +162,7 @@ final class RatisServer implements AutoCloseable {
      * finds that member twice.
      */
     List<RaftPeer> members() {
-        return ask(Division::getRaftConf).stream()
+        return queryDivision(Division::getRaftConf).stream()
                 .flatMap(all ->
                         Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER).map(all::getCurrentPeers))
                 .flatMap(Collection::stream)
@@ -169,7 +170,7 @@ final class RatisServer implements AutoCloseable {
     }
 
     /** The number of members. A leader also counts the nodes that are joining. */
-    int size() {
+    int memberCount() {
         return Math.max(members().size(), followers().size() + 1);
     }
 
@@ -184,7 +185,7 @@ final class RatisServer implements AutoCloseable {
     }
 
     /** Whether this node is the leader and has applied all entries that earlier leaders committed. */
-    boolean leads() {
+    boolean isLeaderReady() {
         return division().map(division -> division.getInfo().isLeaderReady()).orElse(false);
     }
 
@@ -193,12 +194,12 @@ final class RatisServer implements AutoCloseable {
     }
 
     /** Returns the nodes to which this leader replicates, and whether each has responded within an election timeout. */
-    Map<MemberName, Boolean> followers() {
-        Map<MemberName, Boolean> answers = new HashMap<>();
-        ask(own -> own.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList())
+    Map<RatisMemberId, Boolean> followers() {
+        Map<RatisMemberId, Boolean> answers = new HashMap<>();
+        queryDivision(own -> own.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList())
                 .orElse(List.of())
-                .forEach(each ->
-                        answers.put(MemberName.of(each.getId()), each.getLastRpcElapsedTimeMs() < silenceMillis));
+                .forEach(each -> answers.put(
+                        RatisMemberId.of(each.getId()), each.getLastRpcElapsedTimeMs() < unresponsiveAfterMillis));
         return answers;
     }
 
@@ -208,11 +209,11 @@ final class RatisServer implements AutoCloseable {
      */
     @Nullable
     RaftPeerId successor() {
-        Map<MemberName, Boolean> answers = followers();
+        Map<RatisMemberId, Boolean> answers = followers();
         return members().stream()
                 .filter(member -> member.getStartupRole() == RaftPeerRole.FOLLOWER)
                 .map(RaftPeer::getId)
-                .filter(id -> answers.getOrDefault(MemberName.of(id), false))
+                .filter(id -> answers.getOrDefault(RatisMemberId.of(id), false))
                 .findAny()
                 .orElse(null);
     }
@@ -221,9 +222,9 @@ final class RatisServer implements AutoCloseable {
      * If this node is the leader, ends its term: transfers leadership to a responsive voter, or else causes an
      * election.
      */
-    void handOver() throws IOException {
+    void stepDown() throws IOException {
         server.transferLeadership(new TransferLeadershipRequest(
-                client, self, group, calls.incrementAndGet(), successor(), silenceMillis));
+                client, self, group, callIds.incrementAndGet(), successor(), unresponsiveAfterMillis));
     }
 
     /**
@@ -232,7 +233,7 @@ final class RatisServer implements AutoCloseable {
      * @param number the call id; retries with the same leader reuse it, so that the leader appends the entry only once
      */
     @SuppressWarnings("FutureReturnValueIgnored") // the read is sent only for its side effect
-    CompletableFuture<RaftClientReply> write(long number, Envelope entry) {
+    CompletableFuture<RaftClientReply> write(long number, ProposalEnvelope entry) {
         Division division = division().orElse(null);
         RaftPeerId leader = leader();
         if (division == null || leader == null) {
@@ -244,12 +245,13 @@ final class RatisServer implements AutoCloseable {
         if (leader.equals(self)) {
             return submit(division, request);
         }
-        others.addRaftPeers(division.getRaftConf().getAllPeers());
-        return others.sendRequestAsyncUnordered(request).whenComplete((reply, failure) -> {
+        peerRpc.addRaftPeers(division.getRaftConf().getAllPeers());
+        return peerRpc.sendRequestAsyncUnordered(request).whenComplete((reply, failure) -> {
             if (failure != null) {
-                others.handleException(leader, failure, true);
+                peerRpc.handleException(leader, failure, true);
             } else {
-                read(); // Without this read, this node would learn only from the next heartbeat that the entry is committed.
+                read(); // Without this read, this node would learn only from the next heartbeat that the entry is
+                // committed.
             }
         });
     }
@@ -264,7 +266,7 @@ final class RatisServer implements AutoCloseable {
                 ? CompletableFuture.failedFuture(new IOException("no leader is known"))
                 : submit(
                         division,
-                        request(division, self, calls.incrementAndGet(), RaftClientRequest.readRequestType())
+                        request(division, self, callIds.incrementAndGet(), RaftClientRequest.readRequestType())
                                 .setMessage(Message.valueOf("read"))
                                 .build());
     }
@@ -293,35 +295,37 @@ final class RatisServer implements AutoCloseable {
 
     /** Returns the index of the last log entry in Huck's numbering, which is one higher than Ratis's. */
     long lastIndex() {
-        return ask(division -> division.getRaftLog().getNextIndex()).orElse(0L);
+        return queryDivision(division -> division.getRaftLog().getNextIndex()).orElse(0L);
     }
 
     /** Asks the Ratis server of the node at an address for its identity, its cluster and that cluster's members. */
     GroupInfoReply describe(String address) throws IOException {
-        try (RaftClient there = stranger(RaftGroupId.randomId(), address)) {
-            GroupManagementApi groups = there.getGroupManagementApi(ANY);
+        try (RaftClient there = clientForAddress(RaftGroupId.randomId(), address)) {
+            GroupManagementApi groups = there.getGroupManagementApi(ANY_PEER_ID);
             return groups.info(groups.list().getGroupIds().stream()
                     .findAny()
                     .orElseThrow(() -> new IOException(address + " belongs to no cluster")));
         } catch (StatusRuntimeException e) {
             throw new IOException(
-                    address + " does not answer: " + e.getMessage(), e); // Ratis's other calls convert this gRPC exception themselves.
+                    address + " does not answer: " + e.getMessage(),
+                    e); // Ratis's other calls convert this gRPC exception themselves.
         }
     }
 
     /**
-     * Sends an invitation to a node of another cluster, and returns the result of {@link Founder#invited} on that node.
+     * Sends an invitation to a node of another cluster, and returns the result of {@link InvitationHandler#invited} on that node.
      */
-    String invite(String address, RaftGroupId its, Founder.Invitation invitation) throws IOException {
-        try (RaftClient there = stranger(its, address)) {
-            RaftClientReply reply = there.io().sendStaleRead(Message.valueOf(invitation.toString()), 0, ANY);
+    String invite(String address, RaftGroupId groupId, InvitationHandler.Invitation invitation) throws IOException {
+        try (RaftClient there = clientForAddress(groupId, address)) {
+            RaftClientReply reply = there.io().sendStaleRead(Message.valueOf(invitation.toString()), 0, ANY_PEER_ID);
             return reply.getMessage().getContent().toStringUtf8();
         }
     }
 
-    private RaftClient stranger(RaftGroupId its, String address) {
-        RaftPeer.Builder there = RaftPeer.newBuilder().setId(ANY).setAddress(MemberName.ratisAddress(address));
-        return open(RaftGroup.valueOf(its, there.build()), STRANGER_ATTEMPTS);
+    private RaftClient clientForAddress(RaftGroupId groupId, String address) {
+        RaftPeer.Builder there =
+                RaftPeer.newBuilder().setId(ANY_PEER_ID).setAddress(RatisMemberId.ratisAddress(address));
+        return open(RaftGroup.valueOf(groupId, there.build()), NON_MEMBER_ATTEMPTS);
     }
 
     /** Opens a client for administration, which finds the leader itself. */
@@ -341,7 +345,7 @@ final class RatisServer implements AutoCloseable {
     @Override
     public void close() {
         try {
-            others.close();
+            peerRpc.close();
             server.close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -21,11 +21,11 @@ final class RatisSettings {
      * The maximum command size. It is limited because Ratis allocates an off-heap buffer for the largest possible
      * entry.
      */
-    static final int LONGEST_COMMAND = 16 << 20;
+    static final int MAX_COMMAND_BYTES = 16 << 20;
     /**
      * The space that an entry needs beyond its largest command, for headers and for other commands in the same entry.
      */
-    private static final long AROUND = 4 * MEGABYTE;
+    private static final long ENTRY_OVERHEAD_BYTES = 4 * MEGABYTE;
 
     private static final int OUTSTANDING_APPENDS = 128;
 
@@ -34,12 +34,12 @@ final class RatisSettings {
     static RaftProperties of(Options options, String listen, Path data) {
         RaftProperties properties = new RaftProperties();
         RaftServerConfigKeys.setStorageDir(
-                properties, List.of(data.resolve(RatisServer.LOG).toFile()));
+                properties, List.of(data.resolve(RatisServer.LOG_FOLDER).toFile()));
         HostPort at = HostPort.parse(listen).orElseThrow();
         GrpcConfigKeys.Server.setHost(properties, at.host());
-        GrpcConfigKeys.Server.setPort(properties, MemberName.ratisPort(at.port()));
-        elections(options, properties);
-        sizes(options, properties);
+        GrpcConfigKeys.Server.setPort(properties, RatisMemberId.ratisPort(at.port()));
+        configureTiming(options, properties);
+        configureSizes(options, properties);
         // Without this option, a deposed leader could answer reads with stale data.
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setTimeout(properties, of(options.requestTimeout()));
@@ -63,14 +63,14 @@ final class RatisSettings {
      * Returns properties with a short RPC timeout, for proposals: a leader that does not answer may have been replaced,
      * or may have missed the proposal.
      */
-    static RaftProperties impatient(RaftProperties properties, Options options) {
+    static RaftProperties withShortRequestTimeout(RaftProperties properties, Options options) {
         RaftProperties impatient = new RaftProperties(properties);
         RaftClientConfigKeys.Rpc.setRequestTimeout(
                 impatient, of(options.electionTimeoutMax().multipliedBy(2)));
         return impatient;
     }
 
-    private static void elections(Options options, RaftProperties properties) {
+    private static void configureTiming(Options options, RaftProperties properties) {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, of(options.electionTimeoutMin()));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, of(options.electionTimeoutMax()));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, of(options.electionTimeoutMin()));
@@ -85,8 +85,8 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "10ms,10, 200ms,1000000000");
     }
 
-    private static void sizes(Options options, RaftProperties properties) {
-        SizeInBytes entry = SizeInBytes.valueOf(options.maxCommandBytes() + AROUND);
+    private static void configureSizes(Options options, RaftProperties properties) {
+        SizeInBytes entry = SizeInBytes.valueOf(options.maxCommandBytes() + ENTRY_OVERHEAD_BYTES);
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, entry);
         RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(entry.getSize() + MEGABYTE));
         RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf(2 * entry.getSize()));

@@ -37,7 +37,8 @@ class RatisClusterIT {
             TimeUnit.SECONDS.toNanos(Integer.getInteger("huck.patience.seconds", 100));
     private static final int TICKETS = 60;
     /** Long election timeouts, for tests whose outcome an election on an overloaded computer would change. */
-    private static final List<String> STEADY = List.of("--election-timeout-min", "4s", "--election-timeout-max", "5s");
+    private static final List<String> LONG_ELECTION_TIMEOUTS =
+            List.of("--election-timeout-min", "4s", "--election-timeout-max", "5s");
 
     @TempDir
     Path folder;
@@ -84,7 +85,7 @@ class RatisClusterIT {
 
     private void startThree(String... options) throws Exception {
         for (int number = 0; number < 3; number++) {
-            ports.add(FreePorts.next());
+            ports.add(FreeRatisPorts.next());
             Stream<String> join = number == 0 ? Stream.of() : Stream.of("-j", ":" + ports.get(0));
             start(number, Stream.concat(join, Stream.of(options)).toArray(String[]::new));
         }
@@ -92,13 +93,16 @@ class RatisClusterIT {
         // The member list shows a node before its change is complete. A no-op change waits for the completion.
         await(0, "RAFT PROMOTE 0", "+OK"::equals);
         for (int number = 0; number < 3; number++) {
-            await(number, "RAFT SESSION OPEN", reply -> reply.matches(":?\\d+|-READONLY.*")); // Any write would do here.
+            await(
+                    number,
+                    "RAFT SESSION OPEN",
+                    reply -> reply.matches(":?\\d+|-READONLY.*")); // Any write would do here.
         }
-        assertEquals("engine ratis", ask(0, "RAFT INFO engine"));
+        assertEquals("engine ratis", sendCommand(0, "RAFT INFO engine"));
     }
 
     /** Sends a command and returns the reply on one line, without RESP lengths; empty if the node does not answer. */
-    private String ask(int number, String command) {
+    private String sendCommand(int number, String command) {
         try (Socket client = new Socket("127.0.0.1", ports.get(number))) {
             client.setSoTimeout((int) TimeUnit.NANOSECONDS.toMillis(TIMEOUT_NANOS));
             client.getOutputStream().write((command + "\r\nQUIT\r\n").getBytes(StandardCharsets.UTF_8));
@@ -115,20 +119,20 @@ class RatisClusterIT {
     private String await(int number, String command, Predicate<String> wanted) throws Exception {
         long end = System.nanoTime() + TIMEOUT_NANOS;
         while (true) {
-            String reply = ask(number, command);
+            String reply = sendCommand(number, command);
             if (wanted.test(reply)) {
                 return reply;
             }
             assertTrue(
                     System.nanoTime() < end,
-                    () -> command + " at " + number + " still returns '" + reply + "'\n" + printed(number));
+                    () -> command + " at " + number + " still returns '" + reply + "'\n" + errorOutput(number));
             Thread.sleep(50);
         }
     }
 
-    private String printed(int number) {
+    private String errorOutput(int number) {
         try {
-            return nodes.get(number).complained();
+            return nodes.get(number).stderr();
         } catch (IOException e) {
             return e.toString();
         }
@@ -148,7 +152,7 @@ class RatisClusterIT {
         String last;
         do {
             transfer(leader, leader);
-            last = ask(asked, command);
+            last = sendCommand(asked, command);
         } while (!last.equals(reply) && System.nanoTime() < end);
         assertEquals(reply, last);
     }
@@ -162,7 +166,7 @@ class RatisClusterIT {
     }
 
     @Test
-    void everyTicketIsGivenOnceThoughItsLeaderIsKilled() throws Exception {
+    void everyTicketIsIssuedOnceAlthoughTheLeaderIsKilled() throws Exception {
         startThree();
         int killed = leader(0);
         int other = (killed + 1) % 3;
@@ -183,7 +187,7 @@ class RatisClusterIT {
     }
 
     @Test
-    void membersAreRemovedAndAddedAndGetASnapshotOfWhatIsNoLongerInTheLog() throws Exception {
+    void removedMemberIsAddedAgainAndCatchesUpFromASnapshot() throws Exception {
         startThree();
         int leader = leader(0);
         int leaving = (leader + 1) % 3;
@@ -205,12 +209,12 @@ class RatisClusterIT {
         await(staying, "RAFT SERVER ADD " + leaving + " :" + ports.get(leaving), "1"::equals);
         await(leaving, "RAFT SERVER LIST", list -> list.split("voter true", -1).length == 4);
         assertEquals(":12", await(leaving, "TICKET", reply -> reply.startsWith(":")));
-        String snapshots = ask(leaving, "RAFT SNAPSHOT LIST");
+        String snapshots = sendCommand(leaving, "RAFT SNAPSHOT LIST");
         assertTrue(snapshots.startsWith("id "), "it joined without one: " + snapshots);
     }
 
     @Test
-    void walkThroughOfTheTicketServerAnswersAsWithHucksOwnEngineBeforeAndAfterItsLeaderIsKilled() throws Exception {
+    void ticketWalkThroughGivesTheUsualRepliesBeforeAndAfterLeaderIsKilled() throws Exception {
         startThree("--engine", "ratis");
         int killed = leader(0);
         walkThrough(killed, 1);
@@ -235,26 +239,26 @@ class RatisClusterIT {
         await(leader, "MACHINE", reply -> reply.matches("now \\d+ uptime \\d+ boottime \\d+"));
         awaitWhileLeading(leader, leader, "RAFT INFO state", "state Leader");
         await(leader, "RAFT SERVER REMOVE x", "-peer is unknown"::equals);
-        assertTrue(ask(leader, "RAFT SNAPSHOT NOW").matches("id \\d+-\\d+ size \\d+ timestamp \\d+"));
-        assertTrue(ask(leader, "RAFT SNAPSHOT FILE x").startsWith("-ERR no snapshot has the id 'x'"));
+        assertTrue(sendCommand(leader, "RAFT SNAPSHOT NOW").matches("id \\d+-\\d+ size \\d+ timestamp \\d+"));
+        assertTrue(sendCommand(leader, "RAFT SNAPSHOT FILE x").startsWith("-ERR no snapshot has the id 'x'"));
         await(leader, "BARRIER", "+OK"::equals);
     }
 
     @Test
-    void clientsAreSentAfterTheLeaderWhenItHandsOverAndWhenTheirNodeStops() throws Exception {
-        timeouts = STEADY;
+    void clientsAreRedirectedAfterLeadershipTransferAndWhenTheirNodeStops() throws Exception {
+        timeouts = LONG_ELECTION_TIMEOUTS;
         startThree("--redirect", "sentinel");
         int first = leader(0);
         int second = (first + 1) % 3;
         try (Socket client = new Socket("127.0.0.1", ports.get(first))) {
-            BufferedReader replies = talk(client, "TICKET");
+            BufferedReader replies = sendOn(client, "TICKET");
             assertEquals(":1", replies.readLine());
             transfer(first, second);
             assertNull(replies.readLine(), "a client of Sentinel has to ask for the leader again");
         }
         await(first, "TICKET", reply -> reply.startsWith("-READONLY"));
         try (Socket client = new Socket("127.0.0.1", ports.get(first))) {
-            Iterator<String> lines = talk(
+            Iterator<String> lines = sendOn(
                             client, "HELLO 3\r\nCLIENT MAINT_NOTIFICATIONS ON moving-endpoint-type external-ip")
                     .lines()
                     .iterator();
@@ -266,30 +270,30 @@ class RatisClusterIT {
     }
 
     @Test
-    void commandThatWaitedAtAKilledFollowerTakesNothingAndOthersWaitOn() throws Exception {
-        program = Shelf.class.getName();
-        timeouts = STEADY;
+    void blockedCommandOfKilledFollowerPopsNothingAndOthersStayBlocked() throws Exception {
+        program = BlockingTakeServer.class.getName();
+        timeouts = LONG_ELECTION_TIMEOUTS;
         startThree();
         int leader = leader(0);
         int killed = (leader + 1) % 3;
         int other = (leader + 2) % 3;
         try (Socket first = new Socket("127.0.0.1", ports.get(killed));
                 Socket second = new Socket("127.0.0.1", ports.get(other))) {
-            talk(first, "TAKE");
-            awaitWaiting(leader, 1);
-            BufferedReader replies = talk(second, "TAKE");
-            awaitWaiting(leader, 2);
+            sendOn(first, "TAKE");
+            awaitBlockedCommands(leader, 1);
+            BufferedReader replies = sendOn(second, "TAKE");
+            awaitBlockedCommands(leader, 2);
             nodes.get(killed).kill();
-            awaitWaiting(leader, 1);
-            assertEquals("+OK", ask(other, "PUT"));
+            awaitBlockedCommands(leader, 1);
+            assertEquals("+OK", sendCommand(other, "PUT"));
             assertEquals("+OK", replies.readLine());
         }
     }
 
     @Test
-    void commandThatIsCommittedAfterItsTimeoutTakesNothing() throws Exception {
-        program = Shelf.class.getName();
-        timeouts = STEADY;
+    void blockingCommandCommittedAfterItsTimeoutPopsNothing() throws Exception {
+        program = BlockingTakeServer.class.getName();
+        timeouts = LONG_ELECTION_TIMEOUTS;
         requestTimeout = "1s";
         startThree();
         int leader = leader(0);
@@ -297,7 +301,7 @@ class RatisClusterIT {
         for (NodeProcess follower : followers) {
             follower.pause();
         }
-        String reply = ask(leader, "TAKE");
+        String reply = sendCommand(leader, "TAKE");
         for (NodeProcess follower : followers) {
             follower.resume();
         }
@@ -306,11 +310,11 @@ class RatisClusterIT {
         await(leader, "COUNT", things -> things.matches(":[1-9].*"));
     }
 
-    private void awaitWaiting(int node, int commands) throws Exception {
+    private void awaitBlockedCommands(int node, int commands) throws Exception {
         await(node, "INFO raft", info -> info.contains(" raft_waiting_commands:" + commands + " "));
     }
 
-    private static BufferedReader talk(Socket client, String commands) throws IOException {
+    private static BufferedReader sendOn(Socket client, String commands) throws IOException {
         client.setSoTimeout((int) TimeUnit.NANOSECONDS.toMillis(TIMEOUT_NANOS));
         client.getOutputStream().write((commands + "\r\n").getBytes(StandardCharsets.UTF_8));
         return new BufferedReader(new InputStreamReader(client.getInputStream(), StandardCharsets.UTF_8));

@@ -1,9 +1,9 @@
 package dev.huck.engine.ratis;
 
-import static dev.huck.engine.ratis.Nodes.ask;
-import static dev.huck.engine.ratis.Nodes.assertRejected;
-import static dev.huck.engine.ratis.Nodes.change;
-import static dev.huck.engine.ratis.Nodes.voters;
+import static dev.huck.engine.ratis.RatisTestNodes.assertRejected;
+import static dev.huck.engine.ratis.RatisTestNodes.changeMembers;
+import static dev.huck.engine.ratis.RatisTestNodes.sendCommand;
+import static dev.huck.engine.ratis.RatisTestNodes.voters;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -42,38 +42,38 @@ class RatisNodeTest {
     Path folder;
 
     /** The state of a state machine that counts its {@code add} commands. */
-    static final class Counter {
+    static final class CounterState {
         long count;
 
         static Machine machine() {
             return Machines.json(
-                    new Counter(), commands -> commands.write("add", (state, context, command) -> ++state.count)
+                    new CounterState(), commands -> commands.write("add", (state, context, command) -> ++state.count)
                             .read("count", (state, context, command) -> state.count));
         }
     }
 
     private Options.Builder options(String engine, String directory) {
-        return Nodes.options(folder.resolve(directory)).engine(engine);
+        return RatisTestNodes.options(folder.resolve(directory)).engine(engine);
     }
 
     private static Node open(Options options) throws InterruptedException {
-        Node node = Node.open(options, Counter::machine);
-        assertTrue(node.awaitLeader(Nodes.PATIENCE).isPresent());
+        Node node = Node.open(options, CounterState::machine);
+        assertTrue(node.awaitLeader(RatisTestNodes.TIMEOUT).isPresent());
         return node;
     }
 
     @Test
     @Tag("ci")
-    void nodeGoesOnWhereItWasStopped() throws Exception {
+    void restartedNodeKeepsItsState() throws Exception {
         Options options = options("ratis", "a").build();
         try (Node node = open(options)) {
-            ask(node, "add");
+            sendCommand(node, "add");
             node.snapshot().toCompletableFuture().join();
-            ask(node, "add");
+            sendCommand(node, "add");
         }
         try (Node node = open(options.toBuilder().engine("").build())) {
-            assertEquals(2, ask(node, "count"));
-            assertEquals(3, ask(node, "add"));
+            assertEquals(2, sendCommand(node, "count"));
+            assertEquals(3, sendCommand(node, "add"));
         }
     }
 
@@ -81,7 +81,7 @@ class RatisNodeTest {
      * A state machine whose only command blocks for seven seconds, longer than a node tolerates being without a leader,
      * and then times out.
      */
-    static final class Patient implements Machine {
+    static final class LongBlockingMachine implements Machine {
         @Override
         public void command(Applier applier, Command wait) {
             applier.writeOrWait(
@@ -103,7 +103,7 @@ class RatisNodeTest {
     }
 
     /** Uses long election timeouts, because an election would cancel the blocked command. */
-    private Options.Builder steady(String directory) {
+    private Options.Builder withLongElectionTimeouts(String directory) {
         return options("ratis", directory)
                 .electionTimeoutMin(Duration.ofSeconds(4))
                 .electionTimeoutMax(Duration.ofSeconds(5));
@@ -111,50 +111,51 @@ class RatisNodeTest {
 
     @Test
     @Tag("long")
-    void commandOfAFollowersClientWaitsAsLongAsItWants() throws Exception {
-        try (Node first = Node.open(steady("a").build(), Patient::new);
-                Node second = Node.open(steady("b").join(first.address()).build(), Patient::new)) {
-            assertTrue(second.awaitLeader(Nodes.PATIENCE).isPresent());
-            assertEquals(1, ask(second, "wait"));
+    void blockingCommandAtFollowerBlocksForItsFullTimeout() throws Exception {
+        try (Node first = Node.open(withLongElectionTimeouts("a").build(), LongBlockingMachine::new);
+                Node second = Node.open(
+                        withLongElectionTimeouts("b").join(first.address()).build(), LongBlockingMachine::new)) {
+            assertTrue(second.awaitLeader(RatisTestNodes.TIMEOUT).isPresent());
+            assertEquals(1, sendCommand(second, "wait"));
         }
     }
 
     @Test
     @Tag("long")
-    void learnerJoinsARestoredClusterIsPromotedAndGoesOnWithoutTheLeader() throws Exception {
+    void learnerJoinsRestoredClusterIsPromotedAndOutlivesTheLeader() throws Exception {
         Path backup = backup(options("raft", "huck").build());
         try (Node first = open(options("ratis", "a").restore(backup).build());
                 Node second = open(options("ratis", "b")
                         .join(first.address())
                         .learner(true)
                         .build())) {
-            assertEquals(2, ask(second, "add"));
+            assertEquals(2, sendCommand(second, "add"));
             assertEquals(Role.LEARNER, second.status().role());
             assertEquals(1, voters(first));
-            change(first, MembershipChange.builder().promote(second.address()));
-            change(first, MembershipChange.builder().addVoter(second.address()));
+            changeMembers(first, MembershipChange.builder().promote(second.address()));
+            changeMembers(first, MembershipChange.builder().addVoter(second.address()));
             assertEquals(2, voters(first));
             assertRejected(
                     "not with this engine: RAFT DEMOTE",
                     first,
                     MembershipChange.builder().demote(second.address()));
-            change(second, MembershipChange.builder().remove(first.address()));
-            assertEquals(3, ask(second, "add"));
+            changeMembers(second, MembershipChange.builder().remove(first.address()));
+            assertEquals(3, sendCommand(second, "add"));
             assertEquals(1, voters(second));
         }
     }
 
     @Test
     @Tag("ci")
-    void backupOfEitherEngineBeginsAClusterOfTheOther() throws Exception {
+    void backupOfEitherEngineRestoresIntoTheOtherEngine() throws Exception {
         Path first = backup(options("raft", "huck").build());
         Options restored = options("ratis", "ratis").restore(first).build();
         Path second = backup(restored);
         try (Node node = open(restored)) {
-            assertEquals(2, ask(node, "count"), "the option only counts once");
+            assertEquals(2, sendCommand(node, "count"), "the option only counts once");
         }
         try (Node node = open(options("raft", "again").restore(second).build())) {
-            assertEquals(2, ask(node, "count"));
+            assertEquals(2, sendCommand(node, "count"));
         }
     }
 
@@ -162,7 +163,7 @@ class RatisNodeTest {
     private Path backup(Options options) throws Exception {
         try (Node node = open(options);
                 Client client = node.client()) {
-            ask(node, "add");
+            sendCommand(node, "add");
             client.send("raft", "snapshot", "now").toCompletableFuture().join().orThrow();
         }
         try (Stream<Path> files = Files.walk(options.directory())) {
@@ -175,7 +176,7 @@ class RatisNodeTest {
     }
 
     @Test
-    void eachEngineRefusesTheDirectoryOfTheOtherByName() throws Exception {
+    void eachEngineRefusesTheOtherEnginesDirectoryAndNamesItsOwner() throws Exception {
         Options ratis = options("ratis", "a").build();
         open(ratis).close();
         Options raft = options("raft", "b").build();
@@ -185,21 +186,21 @@ class RatisNodeTest {
     }
 
     @Test
-    void portThatRatisCanNotHaveIsNamedAndTheNodeStartsOnceItIsFree() throws Exception {
-        int port = FreePorts.next();
+    void occupiedRatisPortIsNamedAndNodeStartsOnceItIsFree() throws Exception {
+        int port = FreeRatisPorts.next();
         Options options = options("ratis", "a").address("127.0.0.1:" + port).build();
-        int taken = MemberName.ratisPort(port);
+        int taken = RatisMemberId.ratisPort(port);
         try (ServerSocket other = new ServerSocket(taken, 1, InetAddress.getLoopbackAddress())) {
             assertRefused("at port " + other.getLocalPort(), options.toBuilder());
         }
         try (Node node = open(options)) {
-            assertEquals(1, ask(node, "add"));
+            assertEquals(1, sendCommand(node, "add"));
         }
     }
 
     @Test
-    void optionsThatItLacksAreRefusedAtTheStartAndListedInTheManual() throws Exception {
-        Map<String, UnaryOperator<Options.Builder>> lacking = Map.ofEntries(
+    void unsupportedOptionsAreRefusedAtStartAndListedInTheManual() throws Exception {
+        Map<String, UnaryOperator<Options.Builder>> unsupported = Map.ofEntries(
                 Map.entry("--expect", options -> options.join("127.0.0.1:1").expect(3)),
                 Map.entry("--readmit", options -> options.join("127.0.0.1:1").readmit(true)),
                 Map.entry("--peer-secret", options -> options.peerSecret("secret")),
@@ -212,7 +213,7 @@ class RatisNodeTest {
                 Map.entry("--protocol-max", options -> options.protocolMax(2)),
                 Map.entry("--check-invariants", options -> options.checkInvariants(true)));
         String manual = Files.readString(Path.of(System.getProperty("huck.home"), "docs/reference/ratis.md"));
-        lacking.forEach((option, set) -> {
+        unsupported.forEach((option, set) -> {
             assertRefused("not with this engine: " + option, set.apply(options("ratis", "a")));
             assertTrue(manual.contains("`" + option + "`"), option);
         });
@@ -230,11 +231,11 @@ class RatisNodeTest {
     void addressThatOthersCanNotConnectToIsRefused() {
         assertRefused(
                 "other nodes can't connect to 0.0.0.0:",
-                options("ratis", "a").advertise("0.0.0.0:" + FreePorts.next()));
+                options("ratis", "a").advertise("0.0.0.0:" + FreeRatisPorts.next()));
     }
 
     private static void assertRefused(String why, Options.Builder options) {
-        StartFailed refusal = assertThrows(StartFailed.class, () -> Node.open(options.build(), Counter::machine)
+        StartFailed refusal = assertThrows(StartFailed.class, () -> Node.open(options.build(), CounterState::machine)
                 .close());
         assertTrue(String.valueOf(refusal.getMessage()).contains(why), refusal.getMessage());
     }

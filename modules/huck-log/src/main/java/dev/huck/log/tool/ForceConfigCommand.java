@@ -19,28 +19,28 @@ import picocli.CommandLine.TypeConversionException;
             ""
         },
         mixinStandardHelpOptions = true)
-final class ForceConfigCommand extends ChangeCommand {
-    private static final Pattern PLACE = Pattern.compile("(\\d{1,18})(?::(\\d{1,9}))?");
+final class ForceConfigCommand extends ConfirmedChangeCommand {
+    private static final Pattern POSITION_PATTERN = Pattern.compile("(\\d{1,18})(?::(\\d{1,9}))?");
 
     @Option(
             names = "--before",
             paramLabel = "INDEX[:N]",
-            converter = Place.Converter.class,
+            converter = CommandPosition.PositionConverter.class,
             description =
                     "drop a command that blocks every node: keep only the first N commands (default: 0) of entry INDEX,"
                             + " and no later entry")
-    private @Nullable Place before;
+    private @Nullable CommandPosition before;
 
     /** The position of a command in the log: the entry's index, and the command's number within the entry. */
-    private record Place(long index, int ordinal) {
-        static final class Converter implements ITypeConverter<Place> {
+    private record CommandPosition(long index, int ordinal) {
+        static final class PositionConverter implements ITypeConverter<CommandPosition> {
             @Override
-            public Place convert(String text) {
-                Matcher parts = PLACE.matcher(text);
+            public CommandPosition convert(String text) {
+                Matcher parts = POSITION_PATTERN.matcher(text);
                 if (!parts.matches()) {
                     throw new TypeConversionException("expected a place in the log, such as 129 or 129:3");
                 }
-                return new Place(
+                return new CommandPosition(
                         Long.parseLong(parts.group(1)), parts.group(2) == null ? 0 : Integer.parseInt(parts.group(2)));
             }
         }

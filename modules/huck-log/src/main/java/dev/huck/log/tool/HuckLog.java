@@ -21,11 +21,11 @@ import picocli.CommandLine.Command;
         description = {"Inspects and changes the directory of a stopped node.", ""},
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
-            InfoCommand.class,
+            DirectoryInfoCommand.class,
             VerifyCommand.class,
-            DumpCommand.class,
+            DumpLogCommand.class,
             RepairCommand.class,
-            ConvertCommand.class,
+            ConvertLogCommand.class,
             ForceConfigCommand.class
         },
         mixinStandardHelpOptions = true,
@@ -36,14 +36,14 @@ import picocli.CommandLine.Command;
             "Exit codes: 0 no problems; 1 something is damaged; 2 invalid command line, DIR can't be used, or you did not confirm."
         })
 public final class HuckLog {
-    static final int WELL = 0;
-    static final int DAMAGED = 1;
-    static final int UNUSABLE = 2;
+    static final int EXIT_OK = 0;
+    static final int EXIT_DAMAGED = 1;
+    static final int EXIT_UNUSABLE = 2;
 
-    private static final String LOGGING = "logback.configurationFile";
+    private static final String LOGBACK_CONFIG_PROPERTY = "logback.configurationFile";
 
     /** An instance with empty input, which never confirms a change. */
-    static final HuckLog NONE = new HuckLog(new BufferedReader(Reader.nullReader()));
+    static final HuckLog WITHOUT_INPUT = new HuckLog(new BufferedReader(Reader.nullReader()));
 
     private final BufferedReader in;
 
@@ -62,8 +62,8 @@ public final class HuckLog {
      * @param arguments see {@code --help}
      */
     public static void main(String[] arguments) {
-        if (System.getProperty(LOGGING) == null) {
-            System.setProperty(LOGGING, "huck-log-logback.xml");
+        if (System.getProperty(LOGBACK_CONFIG_PROPERTY) == null) {
+            System.setProperty(LOGBACK_CONFIG_PROPERTY, "huck-log-logback.xml");
         }
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         System.exit(run(in, System.out, System.err, arguments));
@@ -73,28 +73,28 @@ public final class HuckLog {
     static int run(BufferedReader in, PrintStream out, PrintStream err, String... arguments) {
         // Output is always UTF-8, whatever charset the JVM assumes for the terminal. Only control characters are
         // escaped.
-        PrintWriter answers = new PrintWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
-        PrintWriter complaints = new PrintWriter(new OutputStreamWriter(err, StandardCharsets.UTF_8), true);
+        PrintWriter output = new PrintWriter(new OutputStreamWriter(out, StandardCharsets.UTF_8));
+        PrintWriter errors = new PrintWriter(new OutputStreamWriter(err, StandardCharsets.UTF_8), true);
         CommandLine line = new CommandLine(new HuckLog(in))
-                .setOut(answers)
-                .setErr(complaints)
+                .setOut(output)
+                .setErr(errors)
                 .setExpandAtFiles(false)
                 .setUsageHelpAutoWidth(true)
                 .setExecutionExceptionHandler((problem, command, parsed) -> {
-                    answers.flush();
+                    output.flush();
                     if (!(problem instanceof HuckException)) {
-                        problem.printStackTrace(complaints); // This is a bug, so the stack trace is needed.
-                        return UNUSABLE;
+                        problem.printStackTrace(errors); // This is a bug, so the stack trace is needed.
+                        return EXIT_UNUSABLE;
                     }
-                    complaints.println("huck-log: " + plain(problem));
-                    return problem instanceof HuckException.StorageFailed ? DAMAGED : UNUSABLE;
+                    errors.println("huck-log: " + messageWithoutCode(problem));
+                    return problem instanceof HuckException.StorageFailed ? EXIT_DAMAGED : EXIT_UNUSABLE;
                 });
         String version = "huck-log " + version() + " on Java " + Runtime.version();
         line.getCommandSpec().version(version);
         line.getSubcommands().values().forEach(command -> command.getCommandSpec()
                 .version(version));
         int code = line.execute(arguments);
-        answers.flush();
+        output.flush();
         return code;
     }
 
@@ -104,7 +104,7 @@ public final class HuckLog {
     }
 
     /** An exception's message without the error code, which is meant for clients. */
-    private static String plain(Exception problem) {
+    private static String messageWithoutCode(Exception problem) {
         String message = String.valueOf(problem.getMessage());
         return message.startsWith("ERR ") ? message.substring(4) : message;
     }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
             ""
         },
         mixinStandardHelpOptions = true)
-final class RepairCommand extends ChangeCommand {
+final class RepairCommand extends ConfirmedChangeCommand {
     RepairCommand() {
         super("yes", "Nothing is damaged: there is nothing to repair.");
     }

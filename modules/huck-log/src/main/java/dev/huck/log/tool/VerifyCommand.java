@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
             ""
         },
         mixinStandardHelpOptions = true)
-final class VerifyCommand extends DirectoryCommand {
+final class VerifyCommand extends NodeDirectoryCommand {
     @Option(names = "--json", description = "print one JSON object instead")
     private boolean json;
 
@@ -30,11 +30,11 @@ final class VerifyCommand extends DirectoryCommand {
         if (json) {
             List<DirectoryDamage> damages = new ArrayList<>();
             check = directory.verify(damages::add);
-            out.println(Json.of(Map.of("check", check, "damages", damages)));
+            out.println(JsonFormatter.of(Map.of("check", check, "damages", damages)));
         } else {
-            check = directory.verify(damage -> out.println(Text.of(damage)));
-            out.println(Text.of(check));
+            check = directory.verify(damage -> out.println(TerminalFormatter.of(damage)));
+            out.println(TerminalFormatter.of(check));
         }
-        return check.corrupt() == 0 ? HuckLog.WELL : HuckLog.DAMAGED;
+        return check.corrupt() == 0 ? HuckLog.EXIT_OK : HuckLog.EXIT_DAMAGED;
     }
 }

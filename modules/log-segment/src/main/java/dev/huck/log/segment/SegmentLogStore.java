@@ -1,7 +1,7 @@
 package dev.huck.log.segment;
 
 import dev.huck.raft.api.Durability;
-import dev.huck.raft.api.internal.AbstractLogStore;
+import dev.huck.raft.api.spi.AbstractLogStore;
 import dev.huck.raft.api.spi.LogDirectory;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
@@ -21,25 +21,25 @@ import org.jspecify.annotations.Nullable;
  * new segment, whose file name records them.
  */
 final class SegmentLogStore extends AbstractLogStore {
-    private final SegmentFiles files;
-    private final SyncedMark mark;
+    private final SegmentFilePool files;
+    private final SegmentSyncMarker mark;
     private final boolean syncsEachWrite;
     private final SecureRandom random = new SecureRandom();
 
     /** The result of recovery; null once the recovered data has been synced. */
-    private @Nullable Recovery found;
+    private @Nullable SegmentLogRecovery unsyncedRecovery;
 
     private @Nullable SegmentWriter writer;
-    private volatile LogView log;
+    private volatile SegmentLogView log;
 
-    private SegmentLogStore(LogDirectory lock, SegmentFiles files, Durability durability) throws IOException {
+    private SegmentLogStore(LogDirectory lock, SegmentFilePool files, Durability durability) throws IOException {
         super(files.directory, lock);
-        Recovery recovery = Recovery.of(files.directory);
+        SegmentLogRecovery recovery = SegmentLogRecovery.recover(files.directory);
         this.files = files;
         this.syncsEachWrite = durability == Durability.HIGH;
-        this.found = recovery;
+        this.unsyncedRecovery = recovery;
         this.log = recovery.log();
-        this.mark = new SyncedMark(files.directory);
+        this.mark = new SegmentSyncMarker(files.directory);
     }
 
     /**
@@ -48,13 +48,15 @@ final class SegmentLogStore extends AbstractLogStore {
      * @param segmentBytes the size at which a new segment is started
      * @param background the executor that preallocates segment files
      */
-    static SegmentLogStore open(Path directory, Durability durability, int segmentBytes, Disk disk, Executor background)
+    static SegmentLogStore open(
+            Path directory, Durability durability, int segmentBytes, SegmentDiskOperations disk, Executor background)
             throws IOException {
         Path real = LogDirectory.make(directory);
-        LogDirectory.checkUsable(real, LogDirectory.LOCK, SyncedMark.FILE);
+        LogDirectory.checkUsable(real, LogDirectory.LOCK, SegmentSyncMarker.FILE);
         return lockAndOpen(
                 real,
-                lock -> new SegmentLogStore(lock, new SegmentFiles(real, segmentBytes, disk, background), durability));
+                lock -> new SegmentLogStore(
+                        lock, new SegmentFilePool(real, segmentBytes, disk, background), durability));
     }
 
     @Override
@@ -69,17 +71,18 @@ final class SegmentLogStore extends AbstractLogStore {
 
     @Override
     protected void doAppend(List<LogEntry> entries) throws IOException {
-        change(() -> {
+        mutate(() -> {
             LogPosition last = last();
             for (LogEntry entry : entries) {
-                writerFor(Record.bytes(entry.payload().length), last).put(entry);
+                writerFor(SegmentRecordHeader.bytes(entry.payload().length), last)
+                        .put(entry);
                 last = new LogPosition(entry.index(), entry.term());
             }
             SegmentWriter current = Objects.requireNonNull(writer);
             current.flush();
             log = log.withLast(last);
             if (syncsEachWrite) {
-                mark.write(current.segment().number(), current.synced(), last);
+                mark.write(current.segment().number(), current.syncedOffset(), last);
             }
             if (current.isGrowing()) {
                 files.prepareSpare();
@@ -93,27 +96,27 @@ final class SegmentLogStore extends AbstractLogStore {
      */
     private SegmentWriter writerFor(long bytes, LogPosition last) throws IOException {
         SegmentWriter current = writer;
-        if (current != null && current.end() > 0 && !current.hasRoom(bytes)) {
+        if (current != null && current.end() > 0 && !current.fitsAllocatedSpace(bytes)) {
             if (current.end() + bytes > files.segmentBytes || files.hasSpare()) {
                 current.flush();
                 current = null;
             }
         }
         if (current == null) {
-            current = begin(base(), last, last()); // Readers never see a partial append.
+            current = startSegment(base(), last, last()); // Readers never see a partial append.
         }
-        current.makeRoom(bytes);
+        current.ensureAllocated(bytes);
         return current;
     }
 
     @Override
     protected void doTruncateSuffix(long from) throws IOException {
-        keep(base(), position(from - 1));
+        changeBounds(base(), position(from - 1));
     }
 
     @Override
     protected void doTruncatePrefix(long through) throws IOException {
-        keep(position(through), last());
+        changeBounds(position(through), last());
     }
 
     private LogPosition position(long index) throws IOException {
@@ -123,53 +126,57 @@ final class SegmentLogStore extends AbstractLogStore {
         if (index == last().index()) {
             return last();
         }
-        try (LogReader reader = new LogReader(log)) {
+        try (SegmentLogReader reader = new SegmentLogReader(log)) {
             return reader.position(index);
         }
     }
 
     /** Removes all entries outside these bounds. */
-    private void keep(LogPosition base, LogPosition last) throws IOException {
-        change(() -> begin(base, last, last));
+    private void changeBounds(LogPosition base, LogPosition last) throws IOException {
+        mutate(() -> startSegment(base, last, last));
     }
 
     @Override
     protected void doReset(LogPosition base) throws IOException {
-        change(() -> begin(base, base, base));
+        mutate(() -> startSegment(base, base, base));
     }
 
     /**
      * Starts a new segment after the last entry to keep.
      *
-     * @param shown the last entry that readers see
+     * @param visibleLast the last entry that readers see
      */
-    private SegmentWriter begin(LogPosition base, LogPosition last, LogPosition shown) throws IOException {
-        vouch();
+    private SegmentWriter startSegment(LogPosition base, LogPosition last, LogPosition visibleLast) throws IOException {
+        syncRecoveredData();
         SegmentWriter before = writer;
         if (before != null) {
             before.sync();
         }
         // In the middle of an append, the segments hold more than readers see.
-        LogView old = last.index() > last().index() ? log.withLast(last) : log;
-        NavigableMap<Long, Segment> left = old.between(base, last);
-        long number = LogView.newest(old.segments()) + 1;
-        long follows = LogView.newest(left);
-        if (follows == 0 && last.index() > base.index()) {
-            follows = old.segments().firstEntry().getValue().name().before(); // That segment is missing, and may be restored.
+        SegmentLogView old = last.index() > last().index() ? log.withLast(last) : log;
+        NavigableMap<Long, LogSegment> remaining = old.segmentsBetween(base, last);
+        long number = SegmentLogView.newestSegmentNumber(old.segments()) + 1;
+        long previousSegment = SegmentLogView.newestSegmentNumber(remaining);
+        if (previousSegment == 0 && last.index() > base.index()) {
+            previousSegment = old.segments()
+                    .firstEntry()
+                    .getValue()
+                    .name()
+                    .previousSegment(); // That segment is missing, and may be restored.
         }
-        Segment segment =
-                files.begin(new Segment.Name(number, follows, last.index() + 1, last.term(), base, random.nextInt()));
+        LogSegment segment = files.createSegment(new LogSegment.SegmentFileName(
+                number, previousSegment, last.index() + 1, last.term(), base, random.nextInt()));
         mark.write(number, 0, last); // Lets recovery notice if the new segment's file is lost.
         writer = new SegmentWriter(segment, files, syncsEachWrite);
-        left.put(segment.first(), segment);
-        log = new LogView(base, shown, left);
+        remaining.put(segment.first(), segment);
+        log = new SegmentLogView(base, visibleLast, remaining);
         if (before != null) {
             before.close();
         }
         old.segments().values().stream()
-                .filter(each -> !left.containsValue(each))
+                .filter(each -> !remaining.containsValue(each))
                 .forEach(files::retire);
-        files.deleteOne(SegmentFiles.MOST_SPARE);
+        files.deleteOneSpare(SegmentFilePool.MAX_SPARE_FILES);
         return writer;
     }
 
@@ -178,43 +185,44 @@ final class SegmentLogStore extends AbstractLogStore {
      * a failed sync must be permanent: a failed open would be retried, and the operating system could then falsely
      * report success.
      */
-    private void vouch() throws IOException {
-        if (found == null) {
+    private void syncRecoveredData() throws IOException {
+        if (unsyncedRecovery == null) {
             return;
         }
         if (!log.segments().isEmpty()) {
             Path newest = log.segments().lastEntry().getValue().file();
             try (RandomAccessFile file = new RandomAccessFile(newest.toFile(), "rw")) {
-                if (found.end() < file.length()) {
-                    files.disk.truncate(newest, file, found.end());
+                if (unsyncedRecovery.end() < file.length()) {
+                    files.disk.truncate(newest, file, unsyncedRecovery.end());
                 }
                 files.disk.sync(newest, file);
             }
         }
         files.disk.syncDirectory(files.directory);
-        files.retireAllBut(log);
-        found = null;
+        files.retireUnusedSegments(log);
+        unsyncedRecovery = null;
     }
 
     @Override
     protected void doSync() throws IOException {
-        change(() -> {
+        mutate(() -> {
             if (writer == null && !log.segments().isEmpty()) {
-                begin(base(), last(), last()); // The new segment's name implies that all earlier segments are synced.
+                startSegment(
+                        base(), last(), last()); // The new segment's name implies that all earlier segments are synced.
             }
-            vouch();
+            syncRecoveredData();
             if (writer != null && !syncsEachWrite) {
                 writer.sync();
-                mark.write(writer.segment().number(), writer.synced(), last());
+                mark.write(writer.segment().number(), writer.syncedOffset(), last());
             }
-            files.deleteOne(SegmentFiles.MOST_SPARE);
+            files.deleteOneSpare(SegmentFilePool.MAX_SPARE_FILES);
         });
     }
 
     @Override
     public long read(long from, Predicate<LogEntry> sink) throws IOException {
         checkOpen();
-        try (LogReader reader = new LogReader(log)) {
+        try (SegmentLogReader reader = new SegmentLogReader(log)) {
             return reader.read(from, sink);
         }
     }
@@ -229,9 +237,9 @@ final class SegmentLogStore extends AbstractLogStore {
     /** Deletes files without live entries, which are otherwise kept for reuse. */
     @Override
     protected boolean doShrink() throws IOException {
-        change(() -> {
-            vouch();
-            files.deleteOne(0);
+        mutate(() -> {
+            syncRecoveredData();
+            files.deleteOneSpare(0);
         });
         return files.hasSpare();
     }
@@ -247,12 +255,12 @@ final class SegmentLogStore extends AbstractLogStore {
     }
 
     /** Runs an operation on the files. If the operation fails, the store accepts no more changes. */
-    private void change(WriteOperation operation) throws IOException {
+    private void mutate(WriteOperation operation) throws IOException {
         try {
             operation.run();
         } catch (IOException | RuntimeException | Error e) {
             markFailed(e);
-            boolean isFull = files.directory.toFile().getUsableSpace() < SegmentWriter.MOST_AT_ONCE;
+            boolean isFull = files.directory.toFile().getUsableSpace() < SegmentWriter.MAX_WRITE_BYTES;
             throw new IOException(
                     (isFull ? "disk full: " : "") + "writing " + files.directory + " failed: " + e.getMessage(), e);
         }

@@ -32,8 +32,8 @@ public final class SegmentLogStoreProvider implements LogStoreProvider {
     @Override
     public boolean existsIn(Path directory) {
         try {
-            return Files.exists(directory.resolve(SyncedMark.FILE))
-                    || !SegmentFiles.list(directory).isEmpty();
+            return Files.exists(directory.resolve(SegmentSyncMarker.FILE))
+                    || !SegmentFilePool.list(directory).isEmpty();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -42,7 +42,7 @@ public final class SegmentLogStoreProvider implements LogStoreProvider {
     @Override
     public LogStore open(Path directory, Durability durability) throws IOException {
         int segmentBytes = Math.max(1, Integer.getInteger(SEGMENT_BYTES, DEFAULT_SEGMENT_BYTES));
-        return SegmentLogStore.open(directory, durability, segmentBytes, Disk.REAL, task -> {
+        return SegmentLogStore.open(directory, durability, segmentBytes, SegmentDiskOperations.REAL, task -> {
             Thread thread = new Thread(task, "huck-log-spare");
             thread.setDaemon(true);
             thread.start();

@@ -18,21 +18,21 @@ import org.slf4j.LoggerFactory;
  */
 final class SegmentReader implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentReader.class);
-    private static final int SECTOR = 4096;
-    private static final int ATTEMPTS = 3;
-    private static final int WINDOW = 64 << 10;
-    private static final int MOST_AT_ONCE = 1 << 20;
+    private static final int SECTOR_BYTES = 4096;
+    private static final int MAX_READ_ATTEMPTS = 3;
+    private static final int WINDOW_BYTES = 64 << 10;
+    private static final int MAX_READ_BYTES = 1 << 20;
 
-    private final Segment segment;
+    private final LogSegment segment;
     private final RandomAccessFile file;
 
     // A buffer with the part of the file that was read last.
-    private byte[] window = new byte[WINDOW];
+    private byte[] window = new byte[WINDOW_BYTES];
     private long windowStart;
     private int windowLength;
 
     /** Sectors that the disk could not read. */
-    private final Set<Long> unreadable = new HashSet<>();
+    private final Set<Long> unreadableSectors = new HashSet<>();
 
     private long expected;
     private long offset;
@@ -43,7 +43,7 @@ final class SegmentReader implements Closeable {
      *
      * @param from the offset at which the search for the first record starts
      */
-    SegmentReader(Segment segment, RandomAccessFile file, long from) {
+    SegmentReader(LogSegment segment, RandomAccessFile file, long from) {
         this.segment = segment;
         this.file = file;
         this.next = from;
@@ -51,15 +51,15 @@ final class SegmentReader implements Closeable {
 
     /** Returns the next intact record header, or null if there is none. */
     @Nullable
-    Record next() throws IOException {
+    SegmentRecordHeader next() throws IOException {
         expected = next;
         int key = segment.name().key();
-        for (long at = next; load(at, Record.HEAD_BYTES); at += Record.ALIGNMENT) {
-            Record found = Record.decode(key, at, window, (int) (at - windowStart));
+        for (long at = next; load(at, SegmentRecordHeader.HEADER_BYTES); at += SegmentRecordHeader.ALIGNMENT) {
+            SegmentRecordHeader found = SegmentRecordHeader.decode(key, at, window, (int) (at - windowStart));
             if (found != null) {
                 offset = at;
                 next = at + found.bytes();
-                segment.passed(found.index(), at);
+                segment.indexRecord(found.index(), at);
                 return found;
             }
         }
@@ -67,18 +67,18 @@ final class SegmentReader implements Closeable {
     }
 
     /** Returns the payload of the record read last, or null if the payload is damaged. */
-    byte @Nullable [] payload(Record last) throws IOException {
-        long start = offset + Record.HEAD_BYTES;
+    byte @Nullable [] payload(SegmentRecordHeader last) throws IOException {
+        long start = offset + SegmentRecordHeader.HEADER_BYTES;
         if (!load(start, last.length())) {
             return null;
         }
         int at = (int) (start - windowStart);
-        if (Record.checksum(window, at, last.length()) != last.checksum()) {
+        if (SegmentRecordHeader.checksum(window, at, last.length()) != last.checksum()) {
             return null;
         }
         if (at == 0 && window.length == last.length()) {
             byte[] payload = window; // A large payload takes over the window's array, which avoids a copy.
-            window = new byte[WINDOW];
+            window = new byte[WINDOW_BYTES];
             windowLength = 0;
             return payload;
         }
@@ -96,19 +96,19 @@ final class SegmentReader implements Closeable {
     }
 
     /** Describes, for an error message, the offset at which a record was expected but not found. */
-    String gap() {
+    String describeGap() {
         return segment + ", offset " + expected + ": no intact record found";
     }
 
     /** Describes a damaged payload for an error message. */
-    String damage(Record last) {
+    String describeDamage(SegmentRecordHeader last) {
         return segment + ", offset " + offset + ": payload checksum mismatch, expected "
                 + HexFormat.of().toHexDigits(last.checksum());
     }
 
     /** Whether the disk failed to read a sector between two offsets. */
     boolean isUnreadable(long from, long to) {
-        return LongStream.rangeClosed(from / SECTOR, to / SECTOR).anyMatch(unreadable::contains);
+        return LongStream.rangeClosed(from / SECTOR_BYTES, to / SECTOR_BYTES).anyMatch(unreadableSectors::contains);
     }
 
     /** Loads a range of the file into the window. Returns false if the file is too short. */
@@ -135,19 +135,19 @@ final class SegmentReader implements Closeable {
     }
 
     /** Reads more data into the window. A sector that stays unreadable after retries is treated as zeros. */
-    private int read(long position, int most) throws IOException {
-        int sector = (int) Math.min(most, SECTOR - position % SECTOR);
+    private int read(long position, int maxBytes) throws IOException {
+        int sector = (int) Math.min(maxBytes, SECTOR_BYTES - position % SECTOR_BYTES);
         for (int attempt = 1; ; attempt++) {
             try {
                 file.seek(position);
                 // Reads are limited because the JDK allocates an off-heap buffer as large as each read.
-                return file.read(window, windowLength, attempt == 1 ? Math.min(most, MOST_AT_ONCE) : sector);
+                return file.read(window, windowLength, attempt == 1 ? Math.min(maxBytes, MAX_READ_BYTES) : sector);
             } catch (IOException e) {
-                if (attempt == ATTEMPTS) {
-                    if (unreadable.isEmpty()) {
+                if (attempt == MAX_READ_ATTEMPTS) {
+                    if (unreadableSectors.isEmpty()) {
                         LOG.warn("{} can't be read from offset {}: {}", segment, position, e.toString());
                     }
-                    unreadable.add(position / SECTOR);
+                    unreadableSectors.add(position / SECTOR_BYTES);
                     Arrays.fill(window, windowLength, windowLength + sector, (byte) 0);
                     return sector;
                 }

@@ -12,54 +12,54 @@ import java.nio.ByteBuffer;
  */
 final class SegmentWriter implements Closeable {
     /** The maximum number of bytes in one write call. */
-    static final int MOST_AT_ONCE = 1 << 20;
+    static final int MAX_WRITE_BYTES = 1 << 20;
 
-    private static final byte[] ZEROS = new byte[MOST_AT_ONCE];
-    private static final byte[] PADDING = new byte[Record.ALIGNMENT];
+    private static final byte[] ZEROS = new byte[MAX_WRITE_BYTES];
+    private static final byte[] PADDING = new byte[SegmentRecordHeader.ALIGNMENT];
 
-    private final Segment segment;
-    private final Disk disk;
+    private final LogSegment segment;
+    private final SegmentDiskOperations disk;
     private final boolean syncsEachWrite;
 
     /** How many bytes of a new file are filled with zeros at a time. */
-    private final int step;
+    private final int preallocationStep;
 
     private final RandomAccessFile file;
     private final ByteBuffer buffer;
 
     /** The offset at which the written data ends. The file pointer is at this offset. */
-    private long written;
+    private long writtenOffset;
 
     /**
      * The offset up to which the file is synced. It is always a record boundary, because a torn record would otherwise
      * look like damage.
      */
-    private long synced;
+    private long syncedOffset;
 
     /** The offset up to which the file's blocks are allocated, by this or an earlier use of the file. */
-    private long filled;
+    private long allocatedBytes;
 
-    SegmentWriter(Segment segment, SegmentFiles files, boolean syncsEachWrite) throws IOException {
+    SegmentWriter(LogSegment segment, SegmentFilePool files, boolean syncsEachWrite) throws IOException {
         this.segment = segment;
         this.disk = files.disk;
-        this.step = Math.min(files.segmentBytes, ZEROS.length);
-        this.buffer = ByteBuffer.allocate(step);
+        this.preallocationStep = Math.min(files.segmentBytes, ZEROS.length);
+        this.buffer = ByteBuffer.allocate(preallocationStep);
         this.syncsEachWrite = syncsEachWrite;
         this.file = new RandomAccessFile(segment.file().toFile(), syncsEachWrite ? "rwd" : "rw");
         if (file.length() > files.segmentBytes) {
             // The reused file held a large entry, and would otherwise keep that length forever.
             disk.truncate(segment.file(), file, files.segmentBytes);
         }
-        this.filled = file.length();
+        this.allocatedBytes = file.length();
     }
 
-    Segment segment() {
+    LogSegment segment() {
         return segment;
     }
 
     /** Returns the offset at which the last record ends, whether it is written or still buffered. */
     long end() {
-        return written + buffer.position();
+        return writtenOffset + buffer.position();
     }
 
     /**
@@ -67,35 +67,36 @@ final class SegmentWriter implements Closeable {
      * preparing.
      */
     boolean isGrowing() {
-        return end() > step / 2;
+        return end() > preallocationStep / 2;
     }
 
     /** Whether a record fits into the part of the file that is already allocated. */
-    boolean hasRoom(long bytes) {
-        return end() + bytes <= filled;
+    boolean fitsAllocatedSpace(long bytes) {
+        return end() + bytes <= allocatedBytes;
     }
 
     /**
      * Fills more of the file with zeros if a record needs the space. Large records are written without preallocation.
      */
-    void makeRoom(long bytes) throws IOException {
-        if (!hasRoom(bytes) && bytes <= step) {
+    void ensureAllocated(long bytes) throws IOException {
+        if (!fitsAllocatedSpace(bytes) && bytes <= preallocationStep) {
             flush();
-            file.seek(filled);
-            disk.write(segment.file(), file, ZEROS, step, syncsEachWrite);
-            filled += step;
-            file.seek(written);
+            file.seek(allocatedBytes);
+            disk.write(segment.file(), file, ZEROS, preallocationStep, syncsEachWrite);
+            allocatedBytes += preallocationStep;
+            file.seek(writtenOffset);
         }
     }
 
     /** Buffers an entry. The entry is written when the buffer is full, or by {@link #flush}. */
     void put(LogEntry entry) throws IOException {
         byte[] payload = entry.payload();
-        int checksum = Record.checksum(payload, 0, payload.length);
-        Record record = new Record(entry.index(), entry.term(), (int) synced, payload.length, checksum);
+        int checksum = SegmentRecordHeader.checksum(payload, 0, payload.length);
+        SegmentRecordHeader record =
+                new SegmentRecordHeader(entry.index(), entry.term(), (int) syncedOffset, payload.length, checksum);
         long end = end() + record.bytes();
-        segment.passed(entry.index(), end());
-        put(record.encode(segment.name().key(), end()), Record.HEAD_BYTES);
+        segment.indexRecord(entry.index(), end());
+        put(record.encode(segment.name().key(), end()), SegmentRecordHeader.HEADER_BYTES);
         put(payload, payload.length);
         put(PADDING, (int) (end - end()));
     }
@@ -114,29 +115,29 @@ final class SegmentWriter implements Closeable {
     void flush() throws IOException {
         write();
         if (syncsEachWrite) {
-            synced = written;
+            syncedOffset = writtenOffset;
         }
     }
 
     private void write() throws IOException {
         if (buffer.position() > 0) {
             disk.write(segment.file(), file, buffer.array(), buffer.position(), syncsEachWrite);
-            written += buffer.position();
-            filled = Math.max(filled, written);
+            writtenOffset += buffer.position();
+            allocatedBytes = Math.max(allocatedBytes, writtenOffset);
             buffer.clear();
         }
     }
 
     /** Syncs all records that were written to the file. */
     void sync() throws IOException {
-        if (synced < written) {
+        if (syncedOffset < writtenOffset) {
             disk.sync(segment.file(), file);
-            synced = written;
+            syncedOffset = writtenOffset;
         }
     }
 
-    long synced() {
-        return synced;
+    long syncedOffset() {
+        return syncedOffset;
     }
 
     @Override

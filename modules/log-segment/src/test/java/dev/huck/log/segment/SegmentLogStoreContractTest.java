@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  */
 class SegmentLogStoreContractTest extends LogStoreContract {
     /** Segments are so small that injected crashes and failures hit every step of starting a new segment. */
-    private static final int SMALL = 600;
+    private static final int SMALL_SEGMENT_BYTES = 600;
 
     @Override
     protected LogStoreProvider provider() {
@@ -29,13 +29,13 @@ class SegmentLogStoreContractTest extends LogStoreContract {
 
     @Override
     protected Optional<LogStoreFaults> faults() {
-        return Optional.of(new SegmentFaults());
+        return Optional.of(new SegmentFaultInjector());
     }
 
     @Override
     protected Optional<WatchedStores> watched() {
-        return Optional.of((directory, durability, steps) ->
-                SegmentLogStore.open(directory, durability, SMALL, new WatchedDisk(steps), Runnable::run));
+        return Optional.of((directory, durability, steps) -> SegmentLogStore.open(
+                directory, durability, SMALL_SEGMENT_BYTES, new InstrumentedSegmentDisk(steps), Runnable::run));
     }
 
     @Override

@@ -33,7 +33,8 @@ class SegmentLogStoreTest {
     private Path directory;
 
     private LogStore open() throws IOException {
-        return SegmentLogStore.open(directory, Durability.HIGH, SEGMENT_BYTES, Disk.REAL, Runnable::run);
+        return SegmentLogStore.open(
+                directory, Durability.HIGH, SEGMENT_BYTES, SegmentDiskOperations.REAL, Runnable::run);
     }
 
     private static List<LogEntry> entries(long from, long to) {
@@ -56,17 +57,17 @@ class SegmentLogStoreTest {
     }
 
     @Test
-    void filesOfDroppedEntriesAreUsedAgain() throws IOException {
+    void filesOfCompactedSegmentsAreReused() throws IOException {
         try (LogStore store = open()) {
-            long most = 0;
+            long maxFiles = 0;
             for (int round = 0; round < 50; round++) {
                 fill(store, round * 200 + 1, round * 200 + 200);
                 store.truncatePrefix(round * 200 + 150);
                 try (var files = Files.list(directory)) {
-                    most = Math.max(most, files.count());
+                    maxFiles = Math.max(maxFiles, files.count());
                 }
             }
-            assertTrue(most < 20, "there were " + most + " files at once");
+            assertTrue(maxFiles < 20, "there were " + maxFiles + " files at once");
             assertEquals(50, read(store, 9_951).size());
         }
         try (LogStore store = open()) {
@@ -75,7 +76,7 @@ class SegmentLogStoreTest {
     }
 
     @Test
-    void whatAnEarlierUseOfAFileLeftIsNoEntry() throws IOException {
+    void staleRecordsInAReusedFileAreIgnored() throws IOException {
         try (LogStore store = open()) {
             fill(store, 1, 200);
             store.reset(LogPosition.START);
@@ -87,7 +88,7 @@ class SegmentLogStoreTest {
     }
 
     @Test
-    void aReadOfEntriesWhoseFileIsUsedAgainEndsEarly() throws IOException {
+    void readEndsEarlyIfItsSegmentFileIsReused() throws IOException {
         try (LogStore store = open()) {
             fill(store, 1, 200);
             List<Long> seen = new ArrayList<>();
@@ -114,12 +115,12 @@ class SegmentLogStoreTest {
     }
 
     @Test
-    void aMissingSegmentCostsWhatWasInItAndBefore() throws IOException {
+    void missingSegmentLosesItsOwnAndAllEarlierEntries() throws IOException {
         try (LogStore store = open()) {
             fill(store, 1, 200);
         }
-        List<Segment> segments = SegmentFiles.list(directory);
-        Segment missing = segments.get(segments.size() - 2);
+        List<LogSegment> segments = SegmentFilePool.list(directory);
+        LogSegment missing = segments.get(segments.size() - 2);
         Files.delete(missing.file());
         long next = segments.get(segments.size() - 1).first();
         try (LogStore store = open()) {
@@ -133,7 +134,7 @@ class SegmentLogStoreTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aMissingSegmentThatIsPutBackCompletesTheLogAgain(boolean newestIsEmpty) throws IOException {
+    void restoringAMissingSegmentCompletesTheLogAgain(boolean newestIsEmpty) throws IOException {
         try (LogStore store = open()) {
             fill(store, 1, 200);
         }
@@ -142,7 +143,7 @@ class SegmentLogStoreTest {
                 store.sync();
             }
         }
-        List<Segment> segments = SegmentFiles.list(directory);
+        List<LogSegment> segments = SegmentFilePool.list(directory);
         Path missing = segments.get(segments.size() - 2).file();
         Path elsewhere = directory.resolve("elsewhere");
         Files.move(missing, elsewhere);
@@ -159,8 +160,8 @@ class SegmentLogStoreTest {
     }
 
     @Test
-    void aLogThatHasFailedSaysSoWhateverIsAskedOfIt() throws IOException {
-        Disk full = new Disk() {
+    void failedStoreReportsItsFailureEvenForInvalidArguments() throws IOException {
+        SegmentDiskOperations full = new SegmentDiskOperations() {
             @Override
             public void write(Path path, RandomAccessFile file, byte[] bytes, int length, boolean synced)
                     throws IOException {
@@ -175,26 +176,28 @@ class SegmentLogStoreTest {
     }
 
     @Test
-    void aNewSegmentWithoutEntriesIsMissedToo() throws IOException {
+    void openFailsIfTheNewestSegmentIsMissingEvenIfItWasEmpty() throws IOException {
         try (LogStore store = open()) {
             fill(store, 1, 100);
             store.truncateSuffix(51);
         }
-        List<Segment> segments = SegmentFiles.list(directory);
+        List<LogSegment> segments = SegmentFilePool.list(directory);
         Files.delete(segments.get(segments.size() - 1).file());
         assertThrows(CorruptLogException.class, this::open, "truncated entries must not reappear");
     }
 
     @Test
-    void readersSeeAnAppendAsAWhole() throws IOException {
+    void readersNeverSeeAPartialAppend() throws IOException {
         List<LogPosition> seen = new ArrayList<>();
         LogStore[] opened = new LogStore[1];
-        Disk watched = (Disk) Proxy.newProxyInstance(
-                Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
+        SegmentDiskOperations watched = (SegmentDiskOperations) Proxy.newProxyInstance(
+                SegmentDiskOperations.class.getClassLoader(),
+                new Class<?>[] {SegmentDiskOperations.class},
+                (proxy, method, arguments) -> {
                     if (opened[0] != null) {
                         seen.add(opened[0].last());
                     }
-                    return method.invoke(Disk.REAL, arguments);
+                    return method.invoke(SegmentDiskOperations.REAL, arguments);
                 });
         try (LogStore store = SegmentLogStore.open(directory, Durability.HIGH, SEGMENT_BYTES, watched, Runnable::run)) {
             opened[0] = store;
@@ -208,15 +211,15 @@ class SegmentLogStoreTest {
     }
 
     @Test
-    void aLogWhoseNewestSegmentIsMissingIsRefused() throws IOException {
+    void openFailsIfTheNewestSegmentIsMissing() throws IOException {
         try (LogStore store = open()) {
             fill(store, 1, 200);
         }
-        List<Segment> segments = SegmentFiles.list(directory);
+        List<LogSegment> segments = SegmentFilePool.list(directory);
         Files.delete(segments.get(segments.size() - 1).file());
         CorruptLogException refused = assertThrows(CorruptLogException.class, this::open);
         assertTrue(String.valueOf(refused.getMessage()).contains("is missing"), refused.getMessage());
-        for (Segment segment : SegmentFiles.list(directory)) {
+        for (LogSegment segment : SegmentFilePool.list(directory)) {
             Files.delete(segment.file());
         }
         assertThrows(CorruptLogException.class, this::open);
@@ -224,16 +227,17 @@ class SegmentLogStoreTest {
 
     /** An append takes several writes. The last write reached the disk, but an earlier write did not. */
     @Test
-    void aLongAppendThatAPowerCutTearsIsCutOff() throws IOException {
+    void largeAppendTornByAPowerFailureIsTruncated() throws IOException {
         int length = 700 << 10;
-        try (LogStore store = SegmentLogStore.open(directory, Durability.HIGH, 4 << 20, Disk.REAL, Runnable::run)) {
+        try (LogStore store =
+                SegmentLogStore.open(directory, Durability.HIGH, 4 << 20, SegmentDiskOperations.REAL, Runnable::run)) {
             store.append(List.of(
                     new LogEntry(1, 1, new byte[length]),
                     new LogEntry(2, 1, new byte[length]),
                     new LogEntry(3, 1, new byte[10])));
         }
-        Files.delete(directory.resolve(SyncedMark.FILE));
-        Segment segment = SegmentFiles.list(directory).get(0);
+        Files.delete(directory.resolve(SegmentSyncMarker.FILE));
+        LogSegment segment = SegmentFilePool.list(directory).get(0);
         try (RandomAccessFile file = new RandomAccessFile(segment.file().toFile(), "rw")) {
             file.seek(1 << 20);
             file.write(1);
@@ -244,15 +248,15 @@ class SegmentLogStoreTest {
     }
 
     @Test
-    void whatWasSyncedAfterARestartIsMissedWhenItIsDamaged() throws IOException {
-        try (LogStore store =
-                SegmentLogStore.open(directory, Durability.LOW, SEGMENT_BYTES, Disk.REAL, Runnable::run)) {
+    void damageToEntriesSyncedAfterARestartIsReportedAndNotTruncated() throws IOException {
+        try (LogStore store = SegmentLogStore.open(
+                directory, Durability.LOW, SEGMENT_BYTES, SegmentDiskOperations.REAL, Runnable::run)) {
             store.append(entries(1, 3));
         }
         try (LogStore store = open()) {
             store.sync();
         }
-        new SegmentFaults().damage(directory, entries(2, 2).get(0));
+        new SegmentFaultInjector().damage(directory, entries(2, 2).get(0));
         try (LogStore store = open()) {
             assertEquals(new LogPosition(3, 1), store.last());
             assertEquals(
@@ -263,14 +267,14 @@ class SegmentLogStoreTest {
     }
 
     @Test
-    void aSectorThatCanNotBeReadCostsTheEntriesInIt() throws IOException {
+    void unreadableSectorLosesOnlyItsOwnEntries() throws IOException {
         try (LogStore store = open()) {
             fill(store, 1, 50);
         }
-        Segment segment = SegmentFiles.list(directory).get(0);
+        LogSegment segment = SegmentFilePool.list(directory).get(0);
         List<Long> whole = new ArrayList<>();
         try (SegmentReader reader = new SegmentReader(segment, new BadSector(segment.file(), BadSector.BYTES), 0)) {
-            for (Record record = reader.next(); record != null; record = reader.next()) {
+            for (SegmentRecordHeader record = reader.next(); record != null; record = reader.next()) {
                 if (reader.payload(record) != null) {
                     whole.add(record.index());
                 }
@@ -283,10 +287,11 @@ class SegmentLogStoreTest {
     }
 
     @Test
-    void theNameOfASegmentSaysAllThatItIsMadeOf() {
-        Segment.Name name = new Segment.Name(7, 5, 1_001, 3, new LogPosition(900, 2), 0xfedcba98);
-        assertEquals(name, Segment.Name.parse(name.toString()));
-        assertEquals(null, Segment.Name.parse("spare"));
-        assertEquals(null, Segment.Name.parse("7-5-1001-3-900-2-fedcba98.log2"));
+    void segmentFileNameRoundTripsAndForeignNamesAreRejected() {
+        LogSegment.SegmentFileName name =
+                new LogSegment.SegmentFileName(7, 5, 1_001, 3, new LogPosition(900, 2), 0xfedcba98);
+        assertEquals(name, LogSegment.SegmentFileName.parse(name.toString()));
+        assertEquals(null, LogSegment.SegmentFileName.parse("spare"));
+        assertEquals(null, LogSegment.SegmentFileName.parse("7-5-1001-3-900-2-fedcba98.log2"));
     }
 }

@@ -13,13 +13,13 @@ import java.util.List;
 final class LuaEngine implements ScriptEngine {
     private static final Cleaner CLEANER = Cleaner.create();
 
-    private final Interpreter interpreter;
+    private final LuaInterpreter interpreter;
     private final Cleaner.Cleanable closing;
 
     /**
      * Takes ownership of an interpreter, which must hold no reference to this engine, or the cleaner would never run.
      */
-    LuaEngine(Interpreter interpreter) {
+    LuaEngine(LuaInterpreter interpreter) {
         this.interpreter = interpreter;
         this.closing = CLEANER.register(this, interpreter::close);
     }

@@ -16,6 +16,6 @@ public final class LuaEngineProvider implements ScriptEngineProvider {
 
     @Override
     public ScriptEngine open() throws IOException {
-        return new LuaEngine(new Interpreter(Library.open()));
+        return new LuaEngine(new LuaInterpreter(NativeLuaLoader.open()));
     }
 }

@@ -23,7 +23,7 @@ import party.iroiro.luajava.Lua;
  * Tests the sandbox's restrictions, and that a script behaves the same on every node. The clone's tests compare
  * ordinary behaviour with Redis.
  */
-class LuaEngineTest extends WithEngine {
+class LuaEngineTest extends LuaEngineTestBase {
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -38,7 +38,7 @@ class LuaEngineTest extends WithEngine {
                         + " local function f() pcall(f) while true do pcall(spin) end end f()"
             })
     @Tag("ci")
-    void scriptThatNeverEndsIsStoppedAtTheSamePlaceEachTime(String script) throws IOException {
+    void endlessScriptIsStoppedAtTheSameStepEachTime(String script) throws IOException {
         assertTrue(failure(script).contains("too many steps"));
         int calls = called.size();
         called.clear();
@@ -60,7 +60,7 @@ class LuaEngineTest extends WithEngine {
                 "local s, t = ('x'):rep(2 ^ 20), {} for i = 1, 40 do t[i] = s end return cmsgpack.pack(t)",
                 "return string.format('%s%s%s', ('x'):rep(2 ^ 24), ('x'):rep(2 ^ 24), 'x')"
             })
-    void stringsTakeALimitedAmountOfMemory(String script) {
+    void scriptThatBuildsHugeStringsIsStopped(String script) {
         String failure = failure(script);
         assertTrue(failure.contains("a string of more than") || failure.contains("too much memory"), failure);
     }
@@ -75,13 +75,13 @@ class LuaEngineTest extends WithEngine {
                 "return (('a'):rep(9999)):find(('a?'):rep(9999))",
                 "return unpack({}, 0, 2 ^ 31 - 1)"
             })
-    void recursionEndsBeforeTheThreadsStack(String script) {
+    void deepRecursionFailsBeforeNativeStackOverflows(String script) {
         String failure = failure(script);
         assertTrue(failure.matches("(?s).*(stack overflow|malformed pattern|too many results).*"), failure);
     }
 
     @Test
-    void callsNestAsDeepWhateverRanBefore() throws IOException {
+    void maximumCallDepthDoesNotDependOnEarlierScripts() throws IOException {
         String depth = "local n = 0 local function f() n = n + 1 return 1 + f() end pcall(f) return n";
         String first = run(depth);
         assertEquals(first, run(depth));
@@ -97,7 +97,7 @@ class LuaEngineTest extends WithEngine {
      * At one of these depths the stack is large enough for the garbage collector, but not for the code that follows it.
      */
     @Test
-    void callsNestAsDeepAfterACollectionOnAFullStack() throws IOException {
+    void maximumCallDepthIsUnchangedByCollectionOnFullStack() throws IOException {
         String depth = "local n = 0 local function f() n = n + 1 f() end pcall(f) return n";
         String first = run(depth);
         for (int calls = 19_986; calls < 19_994; calls++) {
@@ -110,7 +110,7 @@ class LuaEngineTest extends WithEngine {
     }
 
     @Test
-    void replyIsRightOrAnErrorHoweverDeepCallsNest() throws IOException {
+    void commandOnFullStackReturnsCorrectReplyOrFails() throws IOException {
         assertEquals(
                 "1048576",
                 run("local function deep() local ok, reply = pcall(deep) return ok and reply or redis.call('long') end"
@@ -118,7 +118,7 @@ class LuaEngineTest extends WithEngine {
     }
 
     @Test
-    void scriptSeesNothingOfEarlierOnes() throws IOException {
+    void scriptSeesNoStateOfEarlierScripts() throws IOException {
         String probe = "return {#string, #_G, cjson.encode(1 / 3), redis.call('x') == 1 and {} or 1, math.random(1e9)}";
         String first = run(probe);
         called.clear();
@@ -145,7 +145,7 @@ class LuaEngineTest extends WithEngine {
 
     /** The script tries to mark every table that it can reach, and returns how many were already marked. */
     @Test
-    void noTableThatScriptsShareCanBeChanged() throws IOException {
+    void scriptCannotModifySharedTables() throws IOException {
         String script =
                 """
                 local seen, marked = {}, 0
@@ -180,19 +180,21 @@ class LuaEngineTest extends WithEngine {
     /** Each function takes several hundred bytes after instrumentation. */
     @Test
     void scriptWithTooMuchCodeIsRefused() throws IOException {
-        try (Lua lua = Library.open()) {
+        try (Lua lua = NativeLuaLoader.open()) {
             lua.load("local f " + "f = function() end ".repeat(3_000));
             ByteBuffer dump = Objects.requireNonNull(lua.dump());
-            assertTrue(Bytecode.prepare(dump.duplicate(), 2 << 20).remaining() > 1 << 20);
+            assertTrue(BytecodeRewriter.prepare(dump.duplicate(), 2 << 20).remaining() > 1 << 20);
             assertEquals(
                     "script too long: more than 1 MB of code",
-                    assertThrows(Instructions.TooLarge.class, () -> Bytecode.prepare(dump, 1 << 20))
+                    assertThrows(
+                                    FunctionInstrumenter.CodeTooLargeException.class,
+                                    () -> BytecodeRewriter.prepare(dump, 1 << 20))
                             .getMessage());
         }
     }
 
     @Test
-    void errorOfACoroutineHasItsPlaceInTheScript() throws IOException {
+    void coroutineErrorNamesItsLineInTheScript() throws IOException {
         assertEquals(
                 "user_script:2: bad argument #1 to 'select' (index out of range)",
                 run("return (select(2, coroutine.resume(coroutine.create(function()\n select(0) end))))"));
@@ -222,12 +224,12 @@ class LuaEngineTest extends WithEngine {
                 "unpack, {}, 1, 1e6 | too many results to unpack",
                 "nil, 1 | attempt to call a nil value"
             })
-    void pcallIsNoPlaceInTheScript(String arguments, String message) throws IOException {
+    void pcallDoesNotAppearAsErrorLocation(String arguments, String message) throws IOException {
         assertEquals(message, run("return (select(2, pcall(" + arguments + ")))"));
     }
 
     @Test
-    void smallTableCannotStandForAnEndlessReply() {
+    void smallTableThatExpandsToHugeReplyIsRefused() {
         assertTrue(failure("local t = {} t[1], t[2] = t, t return t").contains("too many steps"));
         assertTrue(failure("local t, s = {}, ('x'):rep(2 ^ 20) for i = 1, 600 do t[i] = {map = {a = s}} end return t")
                 .contains("longer than 512 MB"));
@@ -238,12 +240,12 @@ class LuaEngineTest extends WithEngine {
     }
 
     @Test
-    void longTablesAreWrittenWhole() throws IOException {
+    void largeTableConstructorKeepsAllElements() throws IOException {
         assertEquals("30000", run("local x = 1 return #{" + "x .. x, ".repeat(30_000) + "}"));
     }
 
     @Test
-    void tostringIgnoresWhatAProtectedMetatableShows() throws IOException {
+    void tostringIgnoresTheMetatableFieldOfProtectedMetatable() throws IOException {
         assertEquals(
                 "table: 0x000000000000", run("return tostring(setmetatable({}, {__metatable = {__tostring = true}}))"));
         assertEquals(
@@ -252,33 +254,33 @@ class LuaEngineTest extends WithEngine {
     }
 
     @Test
-    void nothingTellsNodesApart() throws IOException {
+    void scriptCannotDistinguishNodes() throws IOException {
         String script = "local t = {} return {tostring(t), tostring(pcall), tostring(coroutine.create(pcall)),"
                 + " tostring(0 / 0), tostring(-(0 / 0)), collectgarbage('count'), math.random(1000000)}";
         String first = run(script);
         try (ScriptEngine other = new LuaEngineProvider().open()) {
-            WrittenReply reply = new WrittenReply();
+            TextRecordingReply reply = new TextRecordingReply();
             run("local t = {} for i = 1, 1e5 do t[i] = {} end");
-            other.run(new Script("other", script.getBytes(StandardCharsets.UTF_8)), new Run(), reply);
+            other.run(new Script("other", script.getBytes(StandardCharsets.UTF_8)), new FakeScriptRun(), reply);
             assertEquals(first, reply.text());
         }
     }
 
     @Test
-    void whatBreaksTheNodeIsNoErrorOfTheScript() {
+    void scriptCannotCatchInternalFailureOfCommand() {
         assertThrows(IllegalStateException.class, () -> run("pcall(redis.call, 'break') redis.pcall('next') return 1"));
         assertEquals(List.of("break"), called);
     }
 
     @Test
-    void bytesPassUnchanged() throws IOException {
+    void binaryArgumentsReachScriptUnchanged() throws IOException {
         assertEquals(
                 "[3, 0, 255, 120, \0\u00ffx]",
                 run("return {#ARGV[1], ARGV[1]:byte(1), ARGV[1]:byte(2), ARGV[1]:byte(3), ARGV[1]}"));
     }
 
     @Test
-    void compiledCodeIsNotAccepted() {
+    void precompiledBytecodeIsRefused() {
         assertTrue(failure("\u001bLua").contains("compiled code is not accepted"));
         assertTrue(failure("return loadstring('\\27Lua')()").contains("attempt to call a nil value"));
     }

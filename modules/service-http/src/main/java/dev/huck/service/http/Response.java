@@ -85,7 +85,7 @@ public final class Response {
      * @return the response, with the error message as its text
      */
     public static Response error(Answer answer) {
-        return Errors.response(answer);
+        return ErrorResponses.response(answer);
     }
 
     /**

@@ -11,7 +11,7 @@ public final class Exposure {
      * The value of the previous peer secret which means that there was none, so that peers without a secret are
      * accepted.
      */
-    private static final String NONE = "none";
+    private static final String NO_PREVIOUS_SECRET = "none";
 
     private Exposure() {}
 
@@ -52,6 +52,6 @@ public final class Exposure {
     /** Whether peers must authenticate with the peer secret. */
     public static boolean requiresSecret(Options options) {
         return options.peerSecret().isPresent()
-                && !NONE.equals(options.peerSecretBefore().orElse(null));
+                && !NO_PREVIOUS_SECRET.equals(options.peerSecretBefore().orElse(null));
     }
 }

@@ -36,7 +36,7 @@ public record Pem(Path file, byte[] content) {
      * The key algorithms to try. A PKCS #8 key names its algorithm, but the JDK needs the name before it parses the
      * key.
      */
-    private static final List<String> KINDS = List.of("EC", "RSA", "EdDSA");
+    private static final List<String> KEY_ALGORITHMS = List.of("EC", "RSA", "EdDSA");
 
     /** Reads a PEM file, without parsing it yet. */
     public static Pem read(Path file) throws IOException {
@@ -81,14 +81,14 @@ public record Pem(Path file, byte[] content) {
      */
     public PrivateKey keyOf(Pem certified) throws GeneralSecurityException {
         PrivateKey key = key();
-        if (!fits(key, certified.certificates().get(0).getPublicKey())) {
+        if (!matchesPublicKey(key, certified.certificates().get(0).getPublicKey())) {
             throw new InvalidKeyException(
                     "the private key in " + file + " does not belong to the first certificate in " + certified.file);
         }
         return key;
     }
 
-    private static boolean fits(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
+    private static boolean matchesPublicKey(PrivateKey key, PublicKey certified) throws GeneralSecurityException {
         String algorithm =
                 switch (key.getAlgorithm()) {
                     case "EC" -> "SHA256withECDSA";
@@ -119,23 +119,23 @@ public record Pem(Path file, byte[] content) {
             if (kind.equals("ENCRYPTED PRIVATE KEY") || block.group(2).contains("ENCRYPTED")) {
                 throw new InvalidKeySpecException(file
                         + " is protected by a password, which a node can't ask for; convert it, and let only the node"
-                        + " read the result: " + conversion());
+                        + " read the result: " + conversionCommand());
             }
             if (kind.endsWith(" PRIVATE KEY")) {
                 throw new InvalidKeySpecException(
-                        file + " has an old format (BEGIN " + kind + "); convert it: " + conversion());
+                        file + " has an old format (BEGIN " + kind + "); convert it: " + conversionCommand());
             }
         }
         throw new InvalidKeySpecException(file + " contains no private key in PEM (BEGIN PRIVATE KEY)");
     }
 
-    private String conversion() {
+    private String conversionCommand() {
         return "openssl pkcs8 -topk8 -nocrypt -in " + file + " -out new.key";
     }
 
     private PrivateKey key(byte[] bytes) throws GeneralSecurityException {
         PKCS8EncodedKeySpec encoded = new PKCS8EncodedKeySpec(bytes);
-        for (String kind : KINDS) {
+        for (String kind : KEY_ALGORITHMS) {
             try {
                 return KeyFactory.getInstance(kind).generatePrivate(encoded);
             } catch (InvalidKeySpecException e) {

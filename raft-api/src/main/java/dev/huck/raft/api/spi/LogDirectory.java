@@ -63,31 +63,33 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /** Creates a directory and its missing parents with the given sync operation, which tests replace. */
-    static Path make(Path directory, Sync sync, FileAttribute<?>... attributes) throws IOException {
-        makeBelow(directory.toAbsolutePath(), sync, attributes);
+    static Path make(Path directory, DirectorySyncer sync, FileAttribute<?>... attributes) throws IOException {
+        createRecursively(directory.toAbsolutePath(), sync, attributes);
         return directory.toRealPath();
     }
 
     /** Syncs a directory, so that its entries are durable. */
-    interface Sync {
+    interface DirectorySyncer {
         void sync(Path directory) throws IOException;
     }
 
     // Also syncs the parent of an existing empty directory, because the process that created the directory may have
     // died before that sync.
-    private static void makeBelow(Path directory, Sync sync, FileAttribute<?>... attributes) throws IOException {
+    private static void createRecursively(Path directory, DirectorySyncer sync, FileAttribute<?>... attributes)
+            throws IOException {
         Path parent = directory.getParent();
-        if (parent == null || (Files.isDirectory(directory) && (!isEmpty(directory) || isMounted(directory, parent)))) {
+        if (parent == null
+                || (Files.isDirectory(directory) && (!isEmpty(directory) || isMountPoint(directory, parent)))) {
             return;
         }
-        makeBelow(parent, sync, attributes);
+        createRecursively(parent, sync, attributes);
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory, attributes);
         }
         sync.sync(parent);
     }
 
-    private static boolean isMounted(Path directory, Path parent) {
+    private static boolean isMountPoint(Path directory, Path parent) {
         try {
             return !Files.getFileStore(directory).equals(Files.getFileStore(parent));
         } catch (IOException e) {
@@ -194,7 +196,7 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /** Syncs a directory with the given operation, which tests replace. */
-    static void sync(Path directory, Force force) throws IOException {
+    static void sync(Path directory, ChannelSyncer force) throws IOException {
         boolean interrupted = Thread.interrupted();
         FileChannel channel = open(directory);
         try {
@@ -225,7 +227,7 @@ public final class LogDirectory implements AutoCloseable {
     }
 
     /** Syncs an open directory. */
-    interface Force {
+    interface ChannelSyncer {
         void force(FileChannel directory) throws IOException;
     }
 

@@ -17,7 +17,7 @@ class ExposureTest {
                     + " own (--tls-cert, --tls-key, --tls-ca)";
 
     @Test
-    void clientsAndPeersHaveToProveWhoTheyAre() {
+    void nonLoopbackAddressRequiresClientAndPeerAuthentication() {
         refused(Options.builder(), PASSWORD + ", and " + PEERS);
         refused(Options.builder().password("p"), PEERS);
         refused(Options.builder().peerSecret("s"), PASSWORD);
@@ -27,13 +27,13 @@ class ExposureTest {
     }
 
     @Test
-    void aSecretThatNobodyHasToProveYetIsNotEnough() {
+    void optionalPeerSecretDoesNotCountAsAuthentication() {
         refused(Options.builder().password("p").peerSecret("s").peerSecretBefore("none"), PEERS);
     }
 
     /** Anybody can get a certificate from the authorities that Java trusts by default. */
     @Test
-    void certificatesCountWithAnAuthorityOfOnesOwn() {
+    void certificatesAuthenticatePeersOnlyWithAPrivateCa() {
         Options.Builder certified =
                 Options.builder().password("p").tlsCert(Path.of("c")).tlsKey(Path.of("k"));
         refused(certified, PEERS);

@@ -63,26 +63,26 @@ class GlobTest {
         "'**', '', false",
         "'?', '', false"
     })
-    void matchesAsRedisDoes(String pattern, String text, boolean expected) {
+    void globMatchesAsRedisDoes(String pattern, String text, boolean expected) {
         assertEquals(expected, matches(pattern, text), pattern + " on " + text);
     }
 
     @Test
-    void ignoresCaseOfAsciiLettersWhenAsked() {
+    void caseInsensitiveGlobIgnoresOnlyAsciiCase() {
         assertTrue(new Glob(bytes("S?V[A-E]"), true).matches(bytes("save")));
         assertFalse(new Glob(bytes("S?V[A-D]"), true).matches(bytes("save")));
         assertFalse(new Glob(new byte[] {(byte) 0xc4}, true).matches(new byte[] {(byte) 0xe4}));
     }
 
     @Test
-    void comparesBytesAboveAsciiAsSigned() {
+    void globComparesBytesAboveAsciiAsSigned() {
         assertTrue(new Glob(bytes("[\u00ff-a]")).matches(bytes("B")));
         assertFalse(new Glob(bytes("[\u00ff-a]")).matches(bytes("b")));
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
-    void agreesWithTheDefinitionOnRandomPatterns(long seed) {
+    void globAgreesWithAReferenceMatcherOnRandomPatterns(long seed) {
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
         int matches = 0;
         for (int i = 0; i < 200_000; i++) {

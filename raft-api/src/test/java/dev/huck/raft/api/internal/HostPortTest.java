@@ -21,7 +21,7 @@ class HostPortTest {
         "7481, '', 7481, :7481, false",
         ":7481, '', 7481, :7481, false"
     })
-    void everyFormIsUnderstood(String text, String host, int port, String shown, boolean complete) {
+    void allValidAddressFormsAreParsed(String text, String host, int port, String shown, boolean complete) {
         HostPort address = HostPort.parse(text).orElseThrow();
         assertEquals(new HostPort(host, port), address);
         assertEquals(shown, address.toString());
@@ -47,7 +47,7 @@ class HostPortTest {
                 "[::1",
                 "http://host:1"
             })
-    void anythingElseIsRefused(String text) {
+    void malformedAddressesAreRejected(String text) {
         assertEquals(Optional.empty(), HostPort.parse(text));
     }
 }

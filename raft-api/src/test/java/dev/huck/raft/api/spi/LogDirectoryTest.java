@@ -31,18 +31,18 @@ class LogDirectoryTest {
     private final List<Path> synced = new ArrayList<>();
 
     @BeforeEach
-    void somethingIsThere() throws IOException {
+    void makeFolderNonEmpty() throws IOException {
         Files.writeString(folder.resolve("note"), "");
     }
 
     @Test
-    void eachDirectoryIsOnDiskBeforeTheOneInIt() throws IOException {
+    void eachDirectoryIsSyncedBeforeItsChildIsCreated() throws IOException {
         LogDirectory.make(folder.resolve("a/b/c"), synced::add);
         assertEquals(List.of(folder, folder.resolve("a"), folder.resolve("a/b")), synced);
     }
 
     @Test
-    void whatAProcessThatDiedMayHaveLeftUnsyncedIsSynced() throws IOException {
+    void directoriesLeftUnsyncedByACrashAreSyncedOnRetry() throws IOException {
         for (int failing = 0; failing < 3; failing++) {
             Path top = folder.resolve("new" + failing);
             Set<Path> onDisk = new HashSet<>();
@@ -61,14 +61,14 @@ class LogDirectoryTest {
     }
 
     @Test
-    void aDirectoryThatIsInUseIsNotSyncedAgain() throws IOException {
+    void nonEmptyDirectoryIsNotSyncedAgain() throws IOException {
         LogDirectory.make(folder, synced::add);
         assertEquals(List.of(), synced);
     }
 
     /** The operating system reports a sync error once to each descriptor that was open when the error occurred. */
     @Test
-    void anInterruptDoesNotHideWhatTheDiskSays() throws IOException {
+    void interruptDoesNotHideASyncError() throws IOException {
         assumeTrue(Files.isDirectory(DESCRIPTORS));
         List<Integer> open = new ArrayList<>();
         IOException failed = assertThrows(
@@ -88,35 +88,35 @@ class LogDirectoryTest {
     }
 
     @Test
-    void aStoreOfAnotherClassLoaderIsRefusedAndTheFirstKeepsItsLock() throws Exception {
-        assumeTrue(Files.exists(Locks.SYSTEMS), "needs /proc/locks");
+    void lockFromAnotherClassLoaderFailsWithoutReleasingTheFirstLock() throws Exception {
+        assumeTrue(Files.exists(FileLockProbe.PROC_LOCKS), "needs /proc/locks");
         Path directory = folder.toRealPath();
         Path file = directory.resolve(LogDirectory.LOCK);
         LogDirectory first = LogDirectory.lock(directory);
-        assertEquals(1, Locks.on(file));
-        Method lock = Locks.again(LogDirectory.class).getMethod("lock", Path.class);
+        assertEquals(1, FileLockProbe.countLocks(file));
+        Method lock = FileLockProbe.loadInNewClassLoader(LogDirectory.class).getMethod("lock", Path.class);
         Throwable refused = assertThrows(InvocationTargetException.class, () -> lock.invoke(null, directory))
                 .getCause();
         assertTrue(refused.getMessage().contains("this process has it open already"), refused.getMessage());
-        Locks.collect();
-        assertEquals(1, Locks.on(file));
+        FileLockProbe.forceGarbageCollection();
+        assertEquals(1, FileLockProbe.countLocks(file));
         first.close();
-        assertEquals(0, Locks.on(file));
+        assertEquals(0, FileLockProbe.countLocks(file));
         LogDirectory.lock(directory).close();
     }
 
     /** One directory can have two real paths, for example if it is mounted twice. */
     @Test
     @SuppressWarnings("try") // the resource only needs to hold the lock
-    void aFileThatIsLockedByAnotherNameStaysLocked() throws Exception {
-        assumeTrue(Files.exists(Locks.SYSTEMS), "needs /proc/locks");
+    void lockAttemptUnderAnotherPathDoesNotReleaseTheLock() throws Exception {
+        assumeTrue(Files.exists(FileLockProbe.PROC_LOCKS), "needs /proc/locks");
         Path one = Files.createDirectory(folder.resolve("one")).toRealPath();
         Path two = Files.createDirectory(folder.resolve("two")).toRealPath();
         try (LogDirectory first = LogDirectory.lock(one)) {
             Files.createLink(two.resolve(LogDirectory.LOCK), one.resolve(LogDirectory.LOCK));
             assertThrows(IOException.class, () -> LogDirectory.lock(two));
-            Locks.collect();
-            assertEquals(1, Locks.on(one.resolve(LogDirectory.LOCK)));
+            FileLockProbe.forceGarbageCollection();
+            assertEquals(1, FileLockProbe.countLocks(one.resolve(LogDirectory.LOCK)));
         }
     }
 

@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 /** Tests which engine is chosen as more engines are added to the path. */
 class ProvidersTest {
     private static final Path DIRECTORY = Path.of("data");
-    private static final Engine RAFT = new Fake("raft", false);
-    private static final Engine RAFT_ON_DISK = new Fake("raft", true);
-    private static final Engine OTHER = new Fake("other", false);
-    private static final Engine OTHER_ON_DISK = new Fake("other", true);
-    private static final Engine THIRD = new Fake("third", false);
+    private static final Engine RAFT = new StubEngine("raft", false);
+    private static final Engine RAFT_ON_DISK = new StubEngine("raft", true);
+    private static final Engine OTHER = new StubEngine("other", false);
+    private static final Engine OTHER_ON_DISK = new StubEngine("other", true);
+    private static final Engine THIRD = new StubEngine("third", false);
 
-    private record Fake(String name, boolean isThere, boolean isComplete) implements Engine {
-        Fake(String name, boolean isThere) {
+    private record StubEngine(String name, boolean isThere, boolean isComplete) implements Engine {
+        StubEngine(String name, boolean isThere) {
             this(name, isThere, true);
         }
 
@@ -39,37 +39,37 @@ class ProvidersTest {
     }
 
     @Test
-    void oneMoreEngineChangesNothingForWhoHadTheDefault() {
+    void additionalEngineDoesNotReplaceTheDefault() {
         assertSame(RAFT, choose("", RAFT));
         assertSame(RAFT, choose("", OTHER, RAFT));
         assertSame(RAFT, choose("", RAFT, THIRD, OTHER));
     }
 
     @Test
-    void engineThatLacksJarsIsPassedOverUnlessItIsNamedOrHasTheDirectory() {
-        Engine lacking = new Fake("raft", false, false);
+    void incompleteEngineIsSkippedUnlessNamedOrAlreadyInTheDirectory() {
+        Engine lacking = new StubEngine("raft", false, false);
         assertSame(OTHER, choose("", lacking, OTHER));
         assertSame(lacking, choose("raft", lacking, OTHER));
         assertSame(lacking, choose("", lacking));
-        Engine onDisk = new Fake("raft", true, false);
+        Engine onDisk = new StubEngine("raft", true, false);
         assertSame(onDisk, choose("", onDisk, OTHER));
     }
 
     @Test
-    void oneMoreEngineChangesNothingForADirectoryThatExists() {
+    void existingDirectoryKeepsItsEngine() {
         assertSame(OTHER_ON_DISK, choose("", RAFT, OTHER_ON_DISK));
         assertSame(RAFT_ON_DISK, choose("", OTHER, RAFT_ON_DISK));
     }
 
     @Test
-    void amongStrangersItIsTheSameOneWhateverTheirOrder() {
+    void choiceAmongNonDefaultEnginesDoesNotDependOnTheirOrder() {
         assertSame(OTHER, choose("", OTHER));
         assertSame(OTHER, choose("", OTHER, THIRD));
         assertSame(OTHER, choose("", THIRD, OTHER));
     }
 
     @Test
-    void namedEngineIsTaken() {
+    void namedEngineIsChosen() {
         assertSame(OTHER, choose("other", RAFT, OTHER));
         assertSame(OTHER_ON_DISK, choose("other", RAFT, OTHER_ON_DISK));
         assertEquals("ERR no Engine 'rift': there are [raft, other]", refusal("rift", RAFT, OTHER));
@@ -77,7 +77,7 @@ class ProvidersTest {
 
     /** An engine that was written against the first release can't report whether the directory holds its node. */
     @Test
-    void whoNamesAnEngineGetsIt() {
+    void namedEngineIsChosenEvenIfAnotherEngineClaimsTheDirectory() {
         assertEquals(OTHER, choose("other", RAFT_ON_DISK, OTHER));
     }
 

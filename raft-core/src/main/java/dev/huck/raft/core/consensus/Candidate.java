@@ -1,10 +1,10 @@
 package dev.huck.raft.core.consensus;
 
-import dev.huck.raft.core.cluster.Member;
-import dev.huck.raft.core.message.Message.PreVote;
-import dev.huck.raft.core.message.Message.PreVoteReply;
-import dev.huck.raft.core.message.Message.RequestVote;
-import dev.huck.raft.core.message.Message.VoteReply;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.message.RaftMessage.PreVote;
+import dev.huck.raft.core.model.message.RaftMessage.PreVoteReply;
+import dev.huck.raft.core.model.message.RaftMessage.RequestVote;
+import dev.huck.raft.core.model.message.RaftMessage.VoteReply;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -14,13 +14,13 @@ import java.util.Set;
  */
 final class Candidate implements RoleState {
     private final Raft raft;
-    private final boolean pre;
+    private final boolean isPreVote;
     private final Set<Long> votes = new HashSet<>();
     private final long electionAt;
 
-    private Candidate(Raft raft, boolean pre) {
+    private Candidate(Raft raft, boolean isPreVote) {
         this.raft = raft;
-        this.pre = pre;
+        this.isPreVote = isPreVote;
         this.electionAt = raft.now + raft.randomElectionTimeout();
     }
 
@@ -58,16 +58,16 @@ final class Candidate implements RoleState {
     }
 
     void preVoteReply(PreVoteReply reply) {
-        if (pre && reply.granted() && reply.term() == raft.term + 1) {
+        if (isPreVote && reply.granted() && reply.term() == raft.term + 1) {
             votes.add(reply.from());
             if (raft.configuration().isQuorum(votes::contains)) {
-                raft.campaignForReal(false);
+                raft.startElection(false);
             }
         }
     }
 
     void voteReply(VoteReply reply) {
-        if (!pre && reply.granted() && reply.term() == raft.term) {
+        if (!isPreVote && reply.granted() && reply.term() == raft.term) {
             votes.add(reply.from());
             checkQuorum();
         }
@@ -78,7 +78,7 @@ final class Candidate implements RoleState {
      * any other vote.
      */
     void checkQuorum() {
-        if (pre) {
+        if (isPreVote) {
             return;
         }
         if (raft.outbox.hardStateIsDurable()) {

@@ -2,12 +2,12 @@ package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.message.Message.Append;
-import dev.huck.raft.core.message.Message.AppendReply;
-import dev.huck.raft.core.message.Message.InstallSnapshot;
-import dev.huck.raft.core.message.Message.NoChunk;
-import dev.huck.raft.core.message.Message.ServeChunk;
-import dev.huck.raft.core.message.Message.SnapshotReply;
+import dev.huck.raft.core.model.message.RaftMessage.Append;
+import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
+import dev.huck.raft.core.model.message.RaftMessage.ChunkUnavailable;
+import dev.huck.raft.core.model.message.RaftMessage.InstallSnapshot;
+import dev.huck.raft.core.model.message.RaftMessage.ServeChunk;
+import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -21,7 +21,7 @@ final class Follower implements RoleState {
     /** Whether the process was paused since this follower last heard from its leader or voted. */
     private boolean wasPaused;
     /** The index up to which this log is known to match the current leader's log, which is only ever appended to. */
-    private long verified;
+    private long verifiedIndex;
 
     private long stream;
     private long round;
@@ -29,11 +29,11 @@ final class Follower implements RoleState {
      * The replication stream in which the logs did not match. Nothing more is acknowledged in that stream, or the
      * leader would continue from the mismatch.
      */
-    private long refused = -1;
+    private long rejectedStream = -1;
 
     private boolean owesReply;
     /** Whether replies report the applied index, which they may do when the leader uses version 2 of the protocol. */
-    private boolean saysApplied;
+    private boolean reportsApplied;
 
     private @Nullable InstallSnapshot installing;
     private boolean storing;
@@ -71,18 +71,18 @@ final class Follower implements RoleState {
             raft.campaign(false);
         } else {
             raft.leader = 0; // Clients must not be redirected to a leader that is gone.
-            raft.recovering.ask();
+            raft.recovery.queryVoters();
         }
     }
 
     @Override
     public long deadline() {
-        return raft.burden.extended(electionAt);
+        return raft.largeEntryGrace.extendDeadline(electionAt);
     }
 
     void append(Append append) {
         postponeElection();
-        saysApplied = append.applied() != null;
+        reportsApplied = append.applied() != null;
         // A delayed message must not lower the newest known stream or round.
         stream = Math.max(stream, append.stream());
         round = Math.max(round, append.round());
@@ -91,11 +91,11 @@ final class Follower implements RoleState {
         // Entries before the log's base are committed on this node, so they match the leader's entries.
         boolean matches = previous.index() < log.base().index() || log.contains(previous);
         if (!matches) {
-            refused = append.stream();
+            rejectedStream = append.stream();
             reply(false, log.conflictHint(previous));
             return;
         }
-        refused = append.stream() == refused ? -1 : refused;
+        rejectedStream = append.stream() == rejectedStream ? -1 : rejectedStream;
         boolean wrote = false;
         for (LogEntry entry : append.entries()) {
             if (entry.index() <= log.base().index()) {
@@ -110,8 +110,9 @@ final class Follower implements RoleState {
             raft.appendToLog(entry);
             wrote = true;
         }
-        verified = Math.max(verified, previous.index() + append.entries().size());
-        raft.commitTo(Math.max(raft.commit, Math.min(append.commit(), verified)));
+        verifiedIndex =
+                Math.max(verifiedIndex, previous.index() + append.entries().size());
+        raft.commitTo(Math.max(raft.commit, Math.min(append.commit(), verifiedIndex)));
         // Entries are acknowledged once they are durable; a heartbeat is answered at once, so that a slow disk does not
         // look like a lost connection.
         owesReply |= !wrote;
@@ -125,9 +126,9 @@ final class Follower implements RoleState {
 
     void flush() {
         if (raft.leader != 0) {
-            raft.recovering.verified(verified);
+            raft.recovery.verified(verifiedIndex);
         }
-        if (owesReply && stream != refused) {
+        if (owesReply && stream != rejectedStream) {
             reply(true, LogPosition.START);
         }
         owesReply = false;
@@ -142,11 +143,11 @@ final class Follower implements RoleState {
                 stream,
                 round,
                 accepted,
-                accepted ? Math.min(verified, log.persisted()) : 0,
-                Math.min(verified, log.synced()),
+                accepted ? Math.min(verifiedIndex, log.persisted()) : 0,
+                Math.min(verifiedIndex, log.synced()),
                 hint,
-                raft.recovering.nonce(),
-                saysApplied ? raft.applying.digest() : null));
+                raft.recovery.nonce(),
+                reportsApplied ? raft.applyScheduler.appliedReport() : null));
     }
 
     void install(InstallSnapshot install) {
@@ -155,23 +156,25 @@ final class Follower implements RoleState {
         round = Math.max(round, install.round());
         installing = install;
         if (install.position().index() <= raft.commit) {
-            answer(install, 0, true); // Never install a snapshot that covers only entries that this node has already committed.
+            sendSnapshotReply(
+                    install, 0,
+                    true); // Never install a snapshot that covers only entries that this node has already committed.
         } else if (!storing && raft.outbox.hardStateIsDurable()) {
             // The term must be durable before a snapshot chunk of that term is stored. Otherwise the chunk is ignored,
             // and the leader sends it again.
             storing = true;
-            raft.outbox.add(
-                    new Effect.StoreChunk(install.position(), install.total(), install.offset(), install.bytes()));
+            raft.outbox.add(new RaftEffect.StoreSnapshotChunk(
+                    install.position(), install.total(), install.offset(), install.bytes()));
         }
     }
 
     void chunkStored(LogPosition position, long next, boolean complete) {
         storing = false;
         if (complete) {
-            verified = Math.max(verified, position.index());
+            verifiedIndex = Math.max(verifiedIndex, position.index());
         }
         if (installing != null && installing.position().equals(position)) {
-            answer(installing, next, complete || position.index() <= raft.commit);
+            sendSnapshotReply(installing, next, complete || position.index() <= raft.commit);
         }
     }
 
@@ -181,20 +184,20 @@ final class Follower implements RoleState {
      */
     void serve(ServeChunk request) {
         if (serving.put(request.peer(), request) != null) {
-            none(request, true);
+            sendChunkUnavailable(request, true);
         } else {
-            raft.outbox.add(
-                    new Effect.ReadChunk(request.peer(), request.stream(), request.position(), request.offset()));
+            raft.outbox.add(new RaftEffect.ReadSnapshotChunk(
+                    request.peer(), request.stream(), request.position(), request.offset()));
         }
     }
 
-    void chunkRead(Event.ChunkRead chunk) {
+    void chunkRead(RaftEvent.SnapshotChunkRead chunk) {
         ServeChunk request = serving.remove(chunk.peer());
         if (request == null) {
             return; // The chunk was requested in an earlier term.
         }
         if (chunk.total() == 0 || chunk.position().index() < request.base()) {
-            none(request, false);
+            sendChunkUnavailable(request, false);
         } else {
             raft.send(new InstallSnapshot(
                     raft.self,
@@ -210,11 +213,12 @@ final class Follower implements RoleState {
         }
     }
 
-    private void none(ServeChunk request, boolean reading) {
-        raft.send(new NoChunk(raft.self, request.from(), raft.term, request.peer(), request.stream(), reading));
+    private void sendChunkUnavailable(ServeChunk request, boolean reading) {
+        raft.send(
+                new ChunkUnavailable(raft.self, request.from(), raft.term, request.peer(), request.stream(), reading));
     }
 
-    private void answer(InstallSnapshot install, long next, boolean done) {
+    private void sendSnapshotReply(InstallSnapshot install, long next, boolean done) {
         // All committed entries match the leader's log, but only the durable ones may be acknowledged.
         long match = done ? Math.min(raft.commit, raft.log.persisted()) : 0;
         raft.send(new SnapshotReply(
@@ -227,6 +231,6 @@ final class Follower implements RoleState {
                 next,
                 done,
                 match,
-                raft.recovering.nonce()));
+                raft.recovery.nonce()));
     }
 }

@@ -1,12 +1,12 @@
 package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogEntry;
-import dev.huck.raft.core.cluster.Configuration;
-import dev.huck.raft.core.cluster.Rejection;
-import dev.huck.raft.core.entry.Entries;
-import dev.huck.raft.core.message.Message.AppendReply;
-import dev.huck.raft.core.message.Message.SnapshotReply;
-import dev.huck.raft.core.message.Message.TimeoutNow;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.RejectionReason;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
+import dev.huck.raft.core.model.message.RaftMessage.SnapshotReply;
+import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
 import java.util.ArrayDeque;
 import java.util.TreeSet;
 
@@ -16,17 +16,17 @@ import java.util.TreeSet;
  */
 final class Leader implements RoleState {
     /** The maximum number of early heartbeats that announce a new commit index, per heartbeat interval. */
-    private static final long ANNOUNCEMENTS = 50;
+    private static final long MAX_COMMIT_ANNOUNCEMENTS = 50;
 
     final Raft raft;
-    final Replication replication;
+    final LogReplicator replication;
     final ReadIndex reads;
-    final Membership membership;
+    final MembershipChanger membership;
     /**
      * Index of the no-op entry that begins the term. Until that entry is committed, the leader can't serve linearizable
      * reads (Raft §8).
      */
-    final long opening;
+    final long firstIndexOfTerm;
 
     private final ArrayDeque<long[]> proposed = new ArrayDeque<>();
     private long proposedBytes;
@@ -37,11 +37,11 @@ final class Leader implements RoleState {
      */
     private long announceAt = Long.MAX_VALUE;
     /** When this leader last saw that no other voter's state machine was ahead of its own. */
-    private long foremostAt;
+    private long notBehindAt;
 
     private long transferee;
     private long transferUntil;
-    private boolean offered;
+    private boolean timeoutNowSent;
     /** Voters that did not take over when this leader, unable to do its work, offered them the leadership. */
     private final TreeSet<Long> declined = new TreeSet<>();
 
@@ -52,35 +52,35 @@ final class Leader implements RoleState {
      */
     private boolean wasPaused;
 
-    private long staysUntil;
+    private long keepLeadingUntil;
 
     /** The first heartbeat round that a lease may be based on. */
     private long leaseRound = 1;
 
     Leader(Raft raft) {
         this.raft = raft;
-        this.opening = raft.log.lastIndex() + 1;
-        this.foremostAt = raft.now;
-        this.replication = new Replication(raft);
+        this.firstIndexOfTerm = raft.log.lastIndex() + 1;
+        this.notBehindAt = raft.now;
+        this.replication = new LogReplicator(raft);
         this.reads = new ReadIndex(this);
-        this.membership = new Membership(this);
+        this.membership = new MembershipChanger(this);
     }
 
     void open() {
         replication.open();
-        raft.appendToLog(new LogEntry(opening, raft.term, Entries.noop(raft.stamp(0))));
-        raft.recovering.elected();
-        beat();
-        if (raft.applying.isDistrusted()) {
+        raft.appendToLog(new LogEntry(firstIndexOfTerm, raft.term, LogEntryCodec.noop(raft.stamp(0))));
+        raft.recovery.elected();
+        sendHeartbeat();
+        if (raft.applyScheduler.isSuspect()) {
             transfer(0);
         }
     }
 
-    boolean hasOpened() {
-        return raft.commit >= opening;
+    boolean hasCommittedInTerm() {
+        return raft.commit >= firstIndexOfTerm;
     }
 
-    boolean isHandingOver() {
+    boolean isTransferring() {
         return transferee != 0;
     }
 
@@ -93,17 +93,19 @@ final class Leader implements RoleState {
     public void tick() {
         if (replication.hasQuorum()) {
             wasPaused = false;
-        } else if (!wasPaused || raft.now >= staysUntil) {
-            raft.becomeFollower(raft.term); // Stepping down stops the heartbeats, so that a node that can reach a quorum may take over.
+        } else if (!wasPaused || raft.now >= keepLeadingUntil) {
+            raft.becomeFollower(
+                    raft.term); // Stepping down stops the heartbeats, so that a node that can reach a quorum may take
+            // over.
             return;
         }
         if (transferee != 0 && raft.now >= transferUntil) {
             declined.add(transferee);
             transferee = 0;
         }
-        long ahead = replication.voterAheadOf(raft.applying.applied());
-        foremostAt = ahead == 0 ? raft.now : foremostAt;
-        if (isStalled(2) || isOfNoUse()) {
+        long ahead = replication.voterAheadOf(raft.applyScheduler.applied());
+        notBehindAt = ahead == 0 ? raft.now : notBehindAt;
+        if (isStalled(2) || mustStepDownAsSuspect()) {
             raft.becomeFollower(raft.term);
             return;
         }
@@ -111,10 +113,10 @@ final class Leader implements RoleState {
             transfer(isMachineStalled(1) ? ahead : 0);
         }
         if (raft.now >= deadline()) {
-            beat();
+            sendHeartbeat();
         }
         replication.resend();
-        membership.heard();
+        membership.advance();
     }
 
     @Override
@@ -130,7 +132,7 @@ final class Leader implements RoleState {
         long limit = timeouts * raft.settings().electionMaxNanos();
         long writing = raft.now - raft.log.writingSince(raft.now);
         return !raft.configuration().isSoleVoter(raft.self)
-                && ((writing > limit && writing > limit + raft.limits.patienceFor(raft.log.writingBytes()))
+                && ((writing > limit && writing > limit + raft.limits.extraTimeoutFor(raft.log.writingBytes()))
                         || isMachineStalled(timeouts));
     }
 
@@ -139,29 +141,33 @@ final class Leader implements RoleState {
      * that is slow on every node is no reason to change the leader.
      */
     private boolean isMachineStalled(int timeouts) {
-        long applying = raft.now - Math.max(foremostAt, raft.applying.waitingSince(raft.now));
+        long applying = raft.now - Math.max(notBehindAt, raft.applyScheduler.waitingSince(raft.now));
         return applying
-                > timeouts * raft.settings().electionMaxNanos() + raft.limits.patienceFor(raft.applying.waitingBytes());
+                > timeouts * raft.settings().electionMaxNanos()
+                        + raft.limits.extraTimeoutFor(raft.applyScheduler.waitingBytes());
     }
 
     /**
      * Whether this node's state machine is suspect and no other node takes over the leadership. The other nodes' state
      * machines may be suspect too, and the first node that recovers is elected sooner if there is no leader.
      */
-    private boolean isOfNoUse() {
-        if (!raft.applying.isDistrusted() || raft.configuration().isSoleVoter(raft.self)) {
+    private boolean mustStepDownAsSuspect() {
+        if (!raft.applyScheduler.isSuspect() || raft.configuration().isSoleVoter(raft.self)) {
             return false;
         }
         transfer(0);
         return transferee == 0;
     }
 
-    private void beat() {
+    private void sendHeartbeat() {
         heartbeatAt = raft.now + raft.settings().heartbeatNanos();
         announceAt = Long.MAX_VALUE;
         replication.heartbeat();
-        if (transferee != 0 && offered) {
-            raft.send(new TimeoutNow(raft.self, transferee, raft.term)); // Repeat TimeoutNow, because the first message may have been lost.
+        if (transferee != 0 && timeoutNowSent) {
+            raft.send(new TimeoutNow(
+                    raft.self,
+                    transferee,
+                    raft.term)); // Repeat TimeoutNow, because the first message may have been lost.
         }
     }
 
@@ -178,34 +184,34 @@ final class Leader implements RoleState {
         replication.flush();
         announceAt = replication.hasAnnounced(raft.commit)
                 ? Long.MAX_VALUE
-                : Math.min(announceAt, raft.now + raft.settings().heartbeatNanos() / ANNOUNCEMENTS);
-        if (transferee != 0 && !offered && replication.matchOf(transferee) == raft.log.lastIndex()) {
-            offered = true;
+                : Math.min(announceAt, raft.now + raft.settings().heartbeatNanos() / MAX_COMMIT_ANNOUNCEMENTS);
+        if (transferee != 0 && !timeoutNowSent && replication.matchIndexOf(transferee) == raft.log.lastIndex()) {
+            timeoutNowSent = true;
             leaseVoided = true;
             raft.send(new TimeoutNow(raft.self, transferee, raft.term));
         }
     }
 
-    void propose(Event.Propose propose) {
+    void propose(RaftEvent.Propose propose) {
         // Entries that a quorum of other nodes has committed may still be in memory, waiting for this node's own disk.
-        long done = Math.min(raft.applying.applied(), raft.log.persisted());
+        long done = Math.min(raft.applyScheduler.applied(), raft.log.persisted());
         while (!proposed.isEmpty() && proposed.getFirst()[0] <= done) {
             proposedBytes -= proposed.removeFirst()[1];
         }
         if (transferee != 0) {
-            raft.outbox.add(new Effect.Rejected(propose.batch(), Rejection.TRANSFERRING));
+            raft.outbox.add(new RaftEffect.Rejected(propose.batch(), RejectionReason.TRANSFERRING));
         } else if (proposedBytes > raft.limits.budgetBytes()) {
-            raft.outbox.add(new Effect.Rejected(propose.batch(), Rejection.BUSY));
+            raft.outbox.add(new RaftEffect.Rejected(propose.batch(), RejectionReason.BUSY));
         } else {
             long stamp = raft.stamp(propose.wallNanos());
             byte[] payload = propose.encoded() == null
-                    ? Entries.commands(stamp, propose.seed(), propose.commands())
-                    : Entries.stamped(propose.encoded(), stamp, propose.seed());
+                    ? LogEntryCodec.commands(stamp, propose.seed(), propose.commands())
+                    : LogEntryCodec.stamped(propose.encoded(), stamp, propose.seed());
             LogEntry entry = new LogEntry(raft.log.lastIndex() + 1, raft.term, payload);
             raft.appendToLog(entry);
             proposed.addLast(new long[] {entry.index(), entry.cost()});
             proposedBytes += entry.cost();
-            raft.outbox.add(new Effect.Proposed(propose.batch(), raft.log.last()));
+            raft.outbox.add(new RaftEffect.Proposed(propose.batch(), raft.log.last()));
         }
     }
 
@@ -215,7 +221,7 @@ final class Leader implements RoleState {
     }
 
     /** Recomputes {@link #proposedBeforeLast} from the proposals themselves instead of the running counter. */
-    long proposedBeforeLastAnew() {
+    long recomputeProposedBeforeLast() {
         long bytes = 0;
         for (long[] entry : proposed) {
             bytes += entry[1];
@@ -237,23 +243,23 @@ final class Leader implements RoleState {
         advanceCommit();
         if (raft.leader == raft.self) {
             reads.confirm();
-            membership.heard();
+            membership.advance();
         }
     }
 
     /** Commits the entries that a quorum has stored, but only up to an entry of the current term (Raft §5.4.2). */
     void advanceCommit() {
         Configuration configuration = raft.configuration();
-        long held =
-                configuration.quorumValue(member -> member == raft.self ? ownCounted() : replication.matchOf(member));
+        long held = configuration.quorumValue(
+                member -> member == raft.self ? ownMatchIndex() : replication.matchIndexOf(member));
         if (held > raft.commit && raft.log.termAt(held) == raft.term) {
             raft.commitTo(held);
             membership.committed();
         }
     }
 
-    private long ownCounted() {
-        return raft.recovering.isActive() ? 0 : raft.log.persisted();
+    private long ownMatchIndex() {
+        return raft.recovery.isActive() ? 0 : raft.log.persisted();
     }
 
     /**
@@ -263,11 +269,11 @@ final class Leader implements RoleState {
      */
     void transfer(long to) {
         if (transferee == 0) {
-            if (!raft.applying.isDistrusted()) {
+            if (!raft.applyScheduler.isSuspect()) {
                 declined.clear(); // A voter that declined before may be able to take over by now.
             }
             transferee = to == 0 ? replication.mostUpToDateVoter(declined) : replication.mayTakeOver(to) ? to : 0;
-            offered = false;
+            timeoutNowSent = false;
             transferUntil = raft.now + raft.settings().electionMinNanos();
         }
     }
@@ -276,7 +282,7 @@ final class Leader implements RoleState {
      * The longest normal gap between two event-loop iterations, in nanoseconds. A longer gap means that the process was
      * paused.
      */
-    long longestGap() {
+    long maxIterationGapNanos() {
         return raft.settings().electionMinNanos() / 2;
     }
 
@@ -287,7 +293,7 @@ final class Leader implements RoleState {
     void paused() {
         if (!wasPaused) {
             wasPaused = true;
-            staysUntil = raft.now + raft.settings().electionMinNanos();
+            keepLeadingUntil = raft.now + raft.settings().electionMinNanos();
         }
     }
 
@@ -295,9 +301,9 @@ final class Leader implements RoleState {
      * Suspends the lease and restarts the peers' reply timers, because this node was paused and may have measured time
      * wrongly.
      */
-    void distrustTime() {
-        distrustLease();
-        replication.distrustTime();
+    void resetTimingAfterPause() {
+        suspendLease();
+        replication.resetTimingAfterPause();
     }
 
     /**
@@ -314,7 +320,7 @@ final class Leader implements RoleState {
      * Suspends the lease until a quorum of the current configuration has confirmed a heartbeat round that is sent after
      * this call.
      */
-    void distrustLease() {
+    void suspendLease() {
         leaseRound = replication.newestRound() + 1;
     }
 
@@ -326,7 +332,7 @@ final class Leader implements RoleState {
      */
     long leaseUntil() {
         boolean votes = raft.configuration().isVoter(raft.self);
-        if (!hasOpened() || leaseVoided || transferee != 0 || !votes) {
+        if (!hasCommittedInTerm() || leaseVoided || transferee != 0 || !votes) {
             return raft.now - 1;
         }
         if (raft.configuration().isSoleVoter(raft.self)) {

@@ -2,12 +2,12 @@ package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.cluster.Configuration;
-import dev.huck.raft.core.cluster.Member;
-import dev.huck.raft.core.entry.Entries;
-import dev.huck.raft.core.entry.Remnant;
-import dev.huck.raft.core.message.Message.Fetch;
-import dev.huck.raft.core.message.Message.Fetched;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.entry.SalvagedTail;
+import dev.huck.raft.core.model.message.RaftMessage.FetchEntries;
+import dev.huck.raft.core.model.message.RaftMessage.FetchEntriesReply;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogRepair {
     private final Raft raft;
-    private @Nullable Remnant old;
+    private @Nullable SalvagedTail salvaged;
     /** The last entry that was restored. */
     private LogPosition repaired = LogPosition.START;
 
     /** Token of the pending read from the salvaged tail; 0 for none. */
-    private long reading;
+    private long readToken;
 
     /** Whether the log is complete again and is being synced. */
     private boolean ending;
@@ -41,28 +41,28 @@ final class LogRepair {
      * Whether entries have to be fetched from other nodes, which node was asked last, and until when its reply is
      * awaited.
      */
-    private boolean lacks;
+    private boolean needsFetch;
 
     private int asked;
-    private long askedUntil;
+    private long fetchDeadline;
     /** The nodes that were asked for the next entry and don't have it. */
     private final TreeSet<Long> declined = new TreeSet<>();
 
     /** Another node's fetch request for which entries are being read; null if there is none. */
-    private @Nullable Fetch lending;
+    private @Nullable FetchEntries servedFetch;
 
-    private long lendingToken;
+    private long servedFetchToken;
     /** Whether the entries for that fetch request come from the salvaged tail. */
-    private boolean lendingOld;
+    private boolean servedFromSalvaged;
 
-    LogRepair(Raft raft, @Nullable Remnant old) {
+    LogRepair(Raft raft, @Nullable SalvagedTail salvaged) {
         this.raft = raft;
-        this.old = old;
-        this.askedUntil = Long.MIN_VALUE;
+        this.salvaged = salvaged;
+        this.fetchDeadline = Long.MIN_VALUE;
     }
 
     boolean isActive() {
-        return old != null;
+        return salvaged != null;
     }
 
     /**
@@ -71,14 +71,14 @@ final class LogRepair {
      */
     LogPosition position() {
         LogPosition last = raft.log.last();
-        return old != null && Entries.isNewer(old.last(), last) ? old.last() : last;
+        return salvaged != null && LogEntryCodec.isMoreUpToDate(salvaged.last(), last) ? salvaged.last() : last;
     }
 
     /**
      * Like {@link #position}, but counts only entries that can be restored: once no node has the next lost entry, this
      * node's log ends before that entry.
      */
-    LogPosition present() {
+    LogPosition restorablePosition() {
         return isStuck() ? raft.log.last() : position();
     }
 
@@ -87,7 +87,7 @@ final class LogRepair {
      * this log. The entries after the gap are unusable until there is a leader.
      */
     boolean isStuck() {
-        return old != null && declined.containsAll(others());
+        return salvaged != null && declined.containsAll(others());
     }
 
     private List<Long> others() {
@@ -99,7 +99,7 @@ final class LogRepair {
     }
 
     boolean mayVoteFor(LogPosition last) {
-        return old == null || !Entries.isNewer(old.last(), last);
+        return salvaged == null || !LogEntryCodec.isMoreUpToDate(salvaged.last(), last);
     }
 
     /**
@@ -108,93 +108,94 @@ final class LogRepair {
      * there.
      */
     Configuration configuration(Configuration known) {
-        Remnant remnant = old;
-        if (remnant == null) {
+        SalvagedTail tail = salvaged;
+        if (tail == null) {
             return known;
         }
-        Configuration ahead = remnant.configuration();
+        Configuration ahead = tail.configuration();
         LogPosition last = raft.log.last();
-        return ahead != null && ahead.index() > last.index() && !remnant.contradicts(last) ? ahead : known;
+        return ahead != null && ahead.index() > last.index() && !tail.contradicts(last) ? ahead : known;
     }
 
     /** Whether the current log is known to be a prefix of the log as it was before the damage. */
-    private boolean isOnOldWay(LogPosition last) {
-        return last.equals(repaired) || (old != null && old.held(last));
+    private boolean isPrefixOfOldLog(LogPosition last) {
+        return last.equals(repaired) || (salvaged != null && salvaged.contained(last));
     }
 
     /** At the end of an event-loop iteration, reads or fetches the next missing entries, or ends the repair. */
     void flush() {
-        Remnant remnant = old;
-        if (remnant == null) {
+        SalvagedTail tail = salvaged;
+        if (tail == null) {
             return;
         }
         LogPosition last = raft.log.last();
         // A later leader had different entries at these indexes, so the entries that were lost here were never
         // committed.
-        if (!Entries.isNewer(remnant.last(), last) || remnant.contradicts(last)) {
+        if (!LogEntryCodec.isMoreUpToDate(tail.last(), last) || tail.contradicts(last)) {
             end();
             return;
         }
         // One batch of entries is written at a time, so that no more than one batch is in memory.
-        boolean mayGoOn = !ending && raft.leader == 0 && reading == 0 && raft.log.persisted() == last.index();
-        boolean isHere = isOnOldWay(last) && remnant.has(last.index() + 1);
-        lacks = mayGoOn && !isHere;
+        boolean mayGoOn = !ending && raft.leader == 0 && readToken == 0 && raft.log.persisted() == last.index();
+        boolean isHere = isPrefixOfOldLog(last) && tail.has(last.index() + 1);
+        needsFetch = mayGoOn && !isHere;
         if (mayGoOn && isHere) {
-            reading = raft.nextToken();
-            raft.outbox.add(new Effect.ReadRemnant(reading, last.index() + 1, raft.limits.appendBytes()));
-        } else if (lacks && raft.now >= askedUntil) {
-            ask(remnant, last);
+            readToken = raft.nextToken();
+            raft.outbox.add(new RaftEffect.ReadSalvagedTail(readToken, last.index() + 1, raft.limits.appendBytes()));
+        } else if (needsFetch && raft.now >= fetchDeadline) {
+            sendFetch(tail, last);
         }
     }
 
     /** Ends the repair, because no more entries are expected. */
     void end() {
-        lacks = false;
-        if (old != null && !ending) {
+        needsFetch = false;
+        if (salvaged != null && !ending) {
             ending = true;
-            raft.outbox.add(new Effect.EndLogRepair());
+            raft.outbox.add(new RaftEffect.EndLogRepair());
         }
     }
 
     /** Called when the complete log is synced to disk. */
     void ended() {
-        old = null;
+        salvaged = null;
     }
 
-    private void ask(Remnant remnant, LogPosition last) {
+    private void sendFetch(SalvagedTail tail, LogPosition last) {
         // A reply may be long and the connection slow, so other nodes are not asked for the same entries meanwhile.
-        askedUntil = raft.now + raft.settings().electionMinNanos();
+        fetchDeadline = raft.now + raft.settings().electionMinNanos();
         List<Long> others = others(); // Only nodes whose protocol version has the fetch request are asked.
         if (!others.isEmpty() && raft.protocolMax >= 2) {
             asked = (asked + 1) % others.size();
-            raft.send(new Fetch(raft.self, others.get(asked), raft.term, last, remnant.knownFrom(last.index() + 1)));
+            raft.send(
+                    new FetchEntries(raft.self, others.get(asked), raft.term, last, tail.knownFrom(last.index() + 1)));
         }
     }
 
     long deadline() {
-        return old != null && lacks ? askedUntil : Long.MAX_VALUE;
+        return salvaged != null && needsFetch ? fetchDeadline : Long.MAX_VALUE;
     }
 
     /** Handles entries that were read from the salvaged tail, for this node or for another node's fetch request. */
-    void read(Event.RemnantRead read) {
-        if (read.token() == lendingToken) {
-            lend(read.entries());
-        } else if (read.token() == reading) {
-            reading = 0;
-            if (read.entries().isEmpty() && old != null) {
-                old.lose(raft.log.lastIndex() + 1);
+    void read(RaftEvent.SalvagedTailRead read) {
+        if (read.token() == servedFetchToken) {
+            sendFetchReply(read.entries());
+        } else if (read.token() == readToken) {
+            readToken = 0;
+            if (read.entries().isEmpty() && salvaged != null) {
+                salvaged.markDamaged(raft.log.lastIndex() + 1);
             }
-            putBack(read.entries());
+            restoreEntries(read.entries());
         }
     }
 
-    void fetched(Fetched answer) {
-        Remnant remnant = old;
-        if (remnant == null || ending || !answer.previous().equals(raft.log.last())) {
+    void fetched(FetchEntriesReply answer) {
+        SalvagedTail tail = salvaged;
+        if (tail == null || ending || !answer.previous().equals(raft.log.last())) {
             return;
         }
-        LogPosition known = remnant.knownFrom(answer.previous().index() + 1);
-        boolean isOld = isOnOldWay(answer.previous());
+        LogPosition known = tail.knownFrom(answer.previous().index() + 1);
+        boolean isOld = isPrefixOfOldLog(answer.previous());
         // Between two entries of one term there are no entries of another term.
         boolean oneTerm = isOld && answer.previous().term() == known.term();
         List<LogEntry> same = answer.entries().stream()
@@ -202,20 +203,25 @@ final class LogRepair {
                         && (answer.holds().equals(known) || (oneTerm && entry.term() == known.term())))
                 .toList();
         if (!same.isEmpty() && !isOld) {
-            repaired = answer.previous(); // The sender's log contains this position and a known position of the old log, so this log is a prefix of the old one.
+            repaired =
+                    answer.previous(); // The sender's log contains this position and a known position of the old log,
+            // so this
+            // log is a prefix of the old one.
         }
         if (!same.isEmpty() || declined.add(answer.from())) {
-            askedUntil = raft.now; // Ask the next node at once, unless the sender has declined before: that would be a busy loop.
+            fetchDeadline =
+                    raft.now; // Ask the next node at once, unless the sender has declined before: that would be a busy
+            // loop.
         }
-        putBack(same);
+        restoreEntries(same);
     }
 
-    private void putBack(List<LogEntry> entries) {
-        if (old == null
+    private void restoreEntries(List<LogEntry> entries) {
+        if (salvaged == null
                 || raft.leader != 0
                 || entries.isEmpty()
                 || entries.get(0).index() != raft.log.lastIndex() + 1
-                || !isOnOldWay(raft.log.last())) {
+                || !isPrefixOfOldLog(raft.log.last())) {
             return;
         }
         entries.forEach(raft::appendToLog);
@@ -229,21 +235,21 @@ final class LogRepair {
      * Serves a fetch request in any role, even while this node is recovering, because an entry is determined by its
      * index and term.
      */
-    void asked(Fetch request) {
+    void serveFetch(FetchEntries request) {
         long next = request.previous().index() + 1;
-        if (lending != null) {
+        if (servedFetch != null) {
             return; // One request at a time; the other node asks again.
         }
-        lending = request;
-        lendingToken = raft.nextToken();
-        lendingOld = false;
+        servedFetch = request;
+        servedFetchToken = raft.nextToken();
+        servedFromSalvaged = false;
         if (raft.log.contains(request.previous()) && next <= raft.log.lastIndex()) {
-            raft.outbox.add(new Effect.ReadEntries(lendingToken, next, raft.limits.appendBytes()));
-        } else if (old != null && old.has(next) && sharesEntry(old, request)) {
-            lendingOld = true;
-            raft.outbox.add(new Effect.ReadRemnant(lendingToken, next, raft.limits.appendBytes()));
+            raft.outbox.add(new RaftEffect.ReadEntries(servedFetchToken, next, raft.limits.appendBytes()));
+        } else if (salvaged != null && salvaged.has(next) && sharesEntry(salvaged, request)) {
+            servedFromSalvaged = true;
+            raft.outbox.add(new RaftEffect.ReadSalvagedTail(servedFetchToken, next, raft.limits.appendBytes()));
         } else {
-            lend(List.of());
+            sendFetchReply(List.of());
         }
     }
 
@@ -252,32 +258,35 @@ final class LogRepair {
      * This node may have lost {@code previous}, but then it is enough that both logs contained {@code known}, which
      * comes after the entry.
      */
-    private static boolean sharesEntry(Remnant old, Fetch request) {
-        return old.held(request.previous())
-                || (request.known().index() > request.previous().index() && old.held(request.known()));
+    private static boolean sharesEntry(SalvagedTail salvaged, FetchEntries request) {
+        return salvaged.contained(request.previous())
+                || (request.known().index() > request.previous().index() && salvaged.contained(request.known()));
     }
 
     /** Handles entries that were read from the log store, and returns whether this class requested them. */
-    boolean read(Event.EntriesRead read) {
-        if (lending == null || read.token() != lendingToken) {
+    boolean read(RaftEvent.EntriesRead read) {
+        if (servedFetch == null || read.token() != servedFetchToken) {
             return false;
         }
-        lend(raft.log.contains(lending.previous()) ? raft.log.stillHeld(read.entries(), Long.MAX_VALUE) : List.of());
+        sendFetchReply(
+                raft.log.contains(servedFetch.previous())
+                        ? raft.log.unchangedPrefix(read.entries(), Long.MAX_VALUE)
+                        : List.of());
         return true;
     }
 
-    private void lend(List<LogEntry> entries) {
-        Fetch request = lending;
+    private void sendFetchReply(List<LogEntry> entries) {
+        FetchEntries request = servedFetch;
         if (request != null) {
-            lending = null;
-            lendingToken = 0;
+            servedFetch = null;
+            servedFetchToken = 0;
             // Look for the known position in the source of the entries, because the log and the salvaged tail may have
             // diverged.
-            boolean oldHolds = old != null && old.held(request.known());
-            boolean holds = lendingOld
+            boolean oldHolds = salvaged != null && salvaged.contained(request.known());
+            boolean holds = servedFromSalvaged
                     ? oldHolds
-                    : raft.log.contains(request.known()) || (oldHolds && isOnOldWay(raft.log.last()));
-            raft.send(new Fetched(
+                    : raft.log.contains(request.known()) || (oldHolds && isPrefixOfOldLog(raft.log.last()));
+            raft.send(new FetchEntriesReply(
                     raft.self,
                     request.from(),
                     raft.term,

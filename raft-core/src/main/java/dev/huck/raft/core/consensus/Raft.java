@@ -3,14 +3,14 @@ package dev.huck.raft.core.consensus;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.cluster.Configuration;
-import dev.huck.raft.core.cluster.Configuration.Settings;
-import dev.huck.raft.core.cluster.Configurations;
-import dev.huck.raft.core.cluster.Limits;
-import dev.huck.raft.core.cluster.Loss;
-import dev.huck.raft.core.cluster.Member;
-import dev.huck.raft.core.entry.Entries;
-import dev.huck.raft.core.message.Message;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.Configuration.Settings;
+import dev.huck.raft.core.model.cluster.ConfigurationHistory;
+import dev.huck.raft.core.model.cluster.ConsensusLimits;
+import dev.huck.raft.core.model.cluster.DataLossCause;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.message.RaftMessage;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -24,20 +24,20 @@ import org.jspecify.annotations.Nullable;
 public final class Raft {
     final long self;
     final RaftLog log;
-    final Configurations configurations;
-    final Outbox outbox = new Outbox();
-    final Limits limits;
+    final ConfigurationHistory configurations;
+    final EffectBuffer outbox = new EffectBuffer();
+    final ConsensusLimits limits;
     final RandomGenerator random;
-    final Applying applying;
-    final Burden burden;
-    final Recovering recovering;
+    final ApplyScheduler applyScheduler;
+    final LargeEntryGrace largeEntryGrace;
+    final DataLossRecovery recovery;
     final LogRepair repair;
-    final Voter voter;
-    final RemoteReads remoteReads = new RemoteReads(this);
-    private final Steps steps = new Steps(this);
+    final VoteRequestHandler voter;
+    final FollowerReads followerReads = new FollowerReads(this);
+    private final EventDispatcher eventDispatcher = new EventDispatcher(this);
 
     /** Newest version of the protocol that this node may use. */
-    int protocolMax = Member.Versions.NEWEST_PROTOCOL;
+    int protocolMax = Member.SupportedVersions.NEWEST_PROTOCOL;
     /** Whether other members send snapshots on behalf of this node when it leads. */
     boolean snapshotsFromMembers;
 
@@ -56,28 +56,29 @@ public final class Raft {
 
     RoleState role;
     private long tokens;
-    private Effect.RoleChanged published;
+    private RaftEffect.RoleChanged published;
     private Configuration publishedConfiguration;
 
-    Raft(InitialState initial, Limits limits, RandomGenerator random, long now) {
+    Raft(RaftStateLoader initial, ConsensusLimits limits, RandomGenerator random, long now) {
         this.self = initial.storeId();
         this.log = initial.log();
         this.configurations = initial.configurations();
         this.limits = limits;
         this.random = random;
         this.now = now;
-        this.voter = new Voter(this);
-        this.recovering = new Recovering(this, initial.loss());
-        this.repair = new LogRepair(this, initial.remnant());
+        this.voter = new VoteRequestHandler(this);
+        this.recovery = new DataLossRecovery(this, initial.loss());
+        this.repair = new LogRepair(this, initial.salvagedTail());
         this.term = initial.hardState().term();
         this.vote = initial.hardState().vote();
         this.commit = initial.snapshot().index();
         this.stampEnd = initial.stampEnd();
-        this.timeAhead = stampEnd - now; // Only a wall clock can tell how much time has passed since the last entry was written.
-        this.applying = new Applying(this, initial.snapshot());
-        this.burden = new Burden(this);
+        this.timeAhead =
+                stampEnd - now; // Only a wall clock can tell how much time has passed since the last entry was written.
+        this.applyScheduler = new ApplyScheduler(this, initial.snapshot());
+        this.largeEntryGrace = new LargeEntryGrace(this);
         this.role = new Follower(this);
-        this.published = new Effect.RoleChanged(Role.FOLLOWER, term, 0);
+        this.published = new RaftEffect.RoleChanged(Role.FOLLOWER, term, 0);
         this.publishedConfiguration = configuration();
         if (configuration().isSoleVoter(self)) {
             campaign(false);
@@ -109,13 +110,13 @@ public final class Raft {
      * @param at monotonic nanoseconds
      * @param event the event to process
      */
-    public void step(long at, Event event) {
-        boolean wasPaused = role instanceof Leader leading && at - now > leading.longestGap();
+    public void step(long at, RaftEvent event) {
+        boolean wasPaused = role instanceof Leader leading && at - now > leading.maxIterationGapNanos();
         now = Math.max(now, at);
         if (wasPaused) {
-            ((Leader) role).distrustTime();
+            ((Leader) role).resetTimingAfterPause();
         }
-        event.handle(steps);
+        event.handle(eventDispatcher);
     }
 
     /**
@@ -126,10 +127,10 @@ public final class Raft {
      */
     public void wake(long at) {
         if (at - deadline() > settings().heartbeatNanos()) {
-            step(at, new Event.Paused());
+            step(at, new RaftEvent.ProcessPaused());
         }
         if (at - deadline() >= 0) {
-            step(at, new Event.Tick());
+            step(at, new RaftEvent.Tick());
         }
     }
 
@@ -138,33 +139,33 @@ public final class Raft {
      *
      * @return the effects to carry out, in this order; the list belongs to the caller
      */
-    public List<Effect> effects() {
-        burden.update();
+    public List<RaftEffect> effects() {
+        largeEntryGrace.update();
         if (role instanceof Leader leading) {
             leading.flush();
         } else if (role instanceof Follower following) {
             following.flush();
         }
-        remoteReads.flush();
+        followerReads.flush();
         repair.flush();
-        applying.flush();
+        applyScheduler.flush();
         publish();
         return outbox.drain(log, now);
     }
 
     /**
-     * Returns when the next {@link Event.Tick} is due.
+     * Returns when the next {@link RaftEvent.Tick} is due.
      *
      * @return monotonic nanoseconds
      */
     public long deadline() {
-        return Math.min(role.deadline(), Math.min(remoteReads.deadline(), repair.deadline()));
+        return Math.min(role.deadline(), Math.min(followerReads.deadline(), repair.deadline()));
     }
 
     // ---- inspection
 
     /** @return the bounds of this core */
-    public Limits limits() {
+    public ConsensusLimits limits() {
         return limits;
     }
 
@@ -222,7 +223,7 @@ public final class Raft {
      * @return last entry that the state machine has applied
      */
     public long appliedIndex() {
-        return applying.applied();
+        return applyScheduler.applied();
     }
 
     /**
@@ -235,63 +236,63 @@ public final class Raft {
     /**
      * @return the timeout in nanoseconds for any disk operation of a leader
      */
-    public long diskPatienceNanos() {
-        return 2 * settings().electionMaxNanos() + limits.patienceFor(log.mostToRead());
+    public long diskTimeoutNanos() {
+        return 2 * settings().electionMaxNanos() + limits.extraTimeoutFor(log.maxBytesBeforeRead());
     }
 
     /**
      * @return nanoseconds for which the state machine has had entries to apply without applying any; 0 if it is idle
      */
     public long machineStalledNanos() {
-        return now - applying.waitingSince(now);
+        return now - applyScheduler.waitingSince(now);
     }
 
     /**
-     * @return payload bytes passed to the state machine and not yet applied; at most {@link Limits#applyBytes} plus one
+     * @return payload bytes passed to the state machine and not yet applied; at most {@link ConsensusLimits#applyBytes} plus one
      *     entry
      */
     public long applyBytes() {
-        return applying.inflightBytes();
+        return applyScheduler.inflightBytes();
     }
 
     /**
      * @return the core's memory use, according to its running counters
      */
-    public Held held() {
+    public ConsensusMemoryUsage memoryUsage() {
         Leader leading = role instanceof Leader ? (Leader) role : null;
-        return new Held(
+        return new ConsensusMemoryUsage(
                 log.cachedBytes(),
                 log.cachedFrom(),
                 log.persisted(),
                 leading == null ? 0 : leading.proposedBeforeLast(),
-                applying.inflightBeforeLast(),
-                leading == null ? 0 : leading.replication.fullestWindow(Progress::inflightBeforeLast),
-                leading == null ? 0 : leading.replication.mostMessages(),
-                leading == null ? remoteReads.held() : leading.reads.held());
+                applyScheduler.inflightBeforeLast(),
+                leading == null ? 0 : leading.replication.maxInflightBytes(PeerProgress::inflightBeforeLast),
+                leading == null ? 0 : leading.replication.maxInflightMessages(),
+                leading == null ? followerReads.pendingCount() : leading.reads.pendingCount());
     }
 
     /**
      * @return the core's memory use, recomputed from its data structures, which is slow
      */
-    public Held heldAnew() {
+    public ConsensusMemoryUsage recomputeMemoryUsage() {
         Leader leading = role instanceof Leader ? (Leader) role : null;
-        return new Held(
-                log.cachedBytesAnew(),
+        return new ConsensusMemoryUsage(
+                log.recomputeCachedBytes(),
                 log.cachedFrom(),
                 log.persisted(),
-                leading == null ? 0 : leading.proposedBeforeLastAnew(),
-                applying.inflightBeforeLastAnew(),
-                leading == null ? 0 : leading.replication.fullestWindow(Progress::inflightBeforeLastAnew),
-                leading == null ? 0 : leading.replication.mostMessages(),
-                leading == null ? remoteReads.held() : leading.reads.held());
+                leading == null ? 0 : leading.recomputeProposedBeforeLast(),
+                applyScheduler.recomputeInflightBeforeLast(),
+                leading == null ? 0 : leading.replication.maxInflightBytes(PeerProgress::recomputeInflightBeforeLast),
+                leading == null ? 0 : leading.replication.maxInflightMessages(),
+                leading == null ? followerReads.pendingCount() : leading.reads.pendingCount());
     }
 
     /**
      * @return why this node may have lost entries that it acknowledged; until it has recovered, it does not vote, and
      *     its acknowledgements do not count
      */
-    public Loss loss() {
-        return recovering.loss();
+    public DataLossCause loss() {
+        return recovery.loss();
     }
 
     /**
@@ -303,7 +304,7 @@ public final class Raft {
 
     /** @return whether the log proves that this node was a member and no longer is one */
     public boolean wasRemoved() {
-        return !recovering.isActive() && !repair.isActive() && configurations.wasRemoved(self, commit);
+        return !recovery.isActive() && !repair.isActive() && configurations.wasRemoved(self, commit);
     }
 
     /**
@@ -315,7 +316,7 @@ public final class Raft {
 
     /** @return what this node's newest snapshot covers */
     public LogPosition snapshot() {
-        return applying.snapshot();
+        return applyScheduler.snapshot();
     }
 
     /** @return the position before the log's first entry */
@@ -344,7 +345,7 @@ public final class Raft {
      */
     public long lastStamp() {
         List<LogEntry> newest = log.slice(log.lastIndex(), log.lastIndex(), 0);
-        return newest == null ? 0 : Entries.stamp(newest.get(0).payload());
+        return newest == null ? 0 : LogEntryCodec.stamp(newest.get(0).payload());
     }
 
     /**
@@ -359,7 +360,7 @@ public final class Raft {
      *     next heartbeat round
      */
     public boolean confirmsReads() {
-        return role instanceof Leader leading && leading.reads.asks();
+        return role instanceof Leader leading && leading.reads.isConfirming();
     }
 
     /**
@@ -376,7 +377,7 @@ public final class Raft {
      * @param peer store id
      * @return the peer's report; null if unknown
      */
-    public Message.@Nullable Applied appliedOf(long peer) {
+    public RaftMessage.@Nullable Applied appliedOf(long peer) {
         return role instanceof Leader leading ? leading.replication.appliedOf(peer) : null;
     }
 
@@ -386,8 +387,8 @@ public final class Raft {
      * @param peer store id
      * @return the index; -1 if this node does not lead or does not know the peer
      */
-    public long matchOf(long peer) {
-        return role instanceof Leader leading ? leading.replication.matchOf(peer) : -1;
+    public long matchIndexOf(long peer) {
+        return role instanceof Leader leading ? leading.replication.matchIndexOf(peer) : -1;
     }
 
     /**
@@ -397,14 +398,14 @@ public final class Raft {
      * @param peer store id
      * @return false if the member is not responding, or if this node is not the leader
      */
-    public boolean answers(long peer) {
-        return role instanceof Leader leading && leading.replication.answers(peer);
+    public boolean isResponsive(long peer) {
+        return role instanceof Leader leading && leading.replication.isResponsive(peer);
     }
 
     // ---- roles
 
     /** The term's leader has sent a message, so this node is its follower. */
-    Follower following(long from) {
+    Follower becomeFollowerOf(long from) {
         if (role instanceof Leader) {
             throw new AssertionError("two leaders in term " + term + ": " + self + " and " + from);
         }
@@ -413,7 +414,7 @@ public final class Raft {
         }
         leader = from;
         voter.heardLeader();
-        recovering.heardLeader();
+        recovery.heardLeader();
         return (Follower) role;
     }
 
@@ -440,22 +441,22 @@ public final class Raft {
     /** Begins an election, with a pre-vote unless the leader requested the election or this node is the only voter. */
     void campaign(boolean transfer) {
         leader = 0;
-        recovering.ask();
-        boolean isWhole = !repair.isActive() || recovering.hasGivenUp();
-        if (!isWhole || !recovering.mayCampaign()) {
+        recovery.queryVoters();
+        boolean isLogComplete = !repair.isActive() || recovery.hasAcceptedLoss();
+        if (!isLogComplete || !recovery.mayCampaign()) {
             if (!(role instanceof Follower)) {
                 role = new Follower(this);
             }
             return;
         }
         if (transfer || configuration().isSoleVoter(self)) {
-            campaignForReal(transfer);
+            startElection(transfer);
         } else {
             role = Candidate.preVote(this);
         }
     }
 
-    void campaignForReal(boolean transfer) {
+    void startElection(boolean transfer) {
         term++;
         vote = self;
         leader = 0;
@@ -474,12 +475,12 @@ public final class Raft {
     private void publish() {
         Role current = role();
         if (current != published.role() || term != published.term() || leader != published.leader()) {
-            published = new Effect.RoleChanged(current, term, leader);
+            published = new RaftEffect.RoleChanged(current, term, leader);
             outbox.add(published);
         }
         if (!configuration().equals(publishedConfiguration)) {
             publishedConfiguration = configuration();
-            outbox.add(new Effect.ConfigurationChanged(publishedConfiguration));
+            outbox.add(new RaftEffect.ConfigurationChanged(publishedConfiguration));
         }
     }
 
@@ -487,19 +488,19 @@ public final class Raft {
 
     void appendToLog(LogEntry entry) {
         log.append(entry);
-        burden.appended(entry);
-        byte type = Entries.type(entry.payload());
-        outbox.append(entry, type == Entries.CONFIGURATION);
-        if (type == Entries.CONFIGURATION) {
-            configurations.append(Entries.configuration(entry.index(), entry.payload()));
+        largeEntryGrace.appended(entry);
+        byte type = LogEntryCodec.type(entry.payload());
+        outbox.append(entry, type == LogEntryCodec.CONFIGURATION);
+        if (type == LogEntryCodec.CONFIGURATION) {
+            configurations.append(LogEntryCodec.configuration(entry.index(), entry.payload()));
             if (role instanceof Leader leading) {
-                leading.distrustLease();
+                leading.suspendLease();
             }
         }
-        sawTime(Entries.stamp(entry.payload()), Entries.stampEnd(entry.payload()));
+        observeTimestamp(LogEntryCodec.stamp(entry.payload()), LogEntryCodec.stampEnd(entry.payload()));
     }
 
-    private void sawTime(long stamp, long end) {
+    private void observeTimestamp(long stamp, long end) {
         stampEnd = Math.max(stampEnd, end);
         // Not the end timestamp, or replicated time would run further and further ahead in a busy cluster.
         timeAhead = Math.max(timeAhead, stamp - now);
@@ -545,11 +546,11 @@ public final class Raft {
                 outbox.reset(position);
                 configurations.reset(configuration);
                 commit = position.index();
-                sawTime(stamp, stamp);
-                applying.reset(position);
+                observeTimestamp(stamp, stamp);
+                applyScheduler.reset(position);
             }
         }
-        applying.snapshotReceived(position);
+        applyScheduler.snapshotReceived(position);
     }
 
     /**
@@ -572,7 +573,7 @@ public final class Raft {
         return role instanceof Leader leading ? leading.replication.lastUnneeded() : Long.MAX_VALUE;
     }
 
-    public void send(Message message) {
+    public void send(RaftMessage message) {
         outbox.send(message);
     }
 

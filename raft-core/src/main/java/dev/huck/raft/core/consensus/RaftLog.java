@@ -2,7 +2,7 @@ package dev.huck.raft.core.consensus;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.entry.Entries;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,17 +16,17 @@ import org.jspecify.annotations.Nullable;
  * cluster's durability level, and entries up to {@code synced} are on disk; at {@code HIGH} the two are the same.
  */
 final class RaftLog {
-    private static final int UNSYNCED_MARKS = 64;
+    private static final int MAX_UNSYNCED_WRITES = 64;
     /**
      * Bytes of entries that stay cached even after they were applied and sent to all peers: a message to a peer may get
      * lost, and a new leader is asked for the newest entries.
      */
-    private static final long KEPT_WHEN_DONE = 1 << 20;
+    private static final long MIN_CACHE_BYTES = 1 << 20;
 
-    private final TermRuns terms = new TermRuns();
-    private final SizeIndex sizes = new SizeIndex();
-    private final ArrayDeque<Mark> unpersisted = new ArrayDeque<>();
-    private final ArrayDeque<Mark> unsynced = new ArrayDeque<>();
+    private final LogTermIndex terms = new LogTermIndex();
+    private final LogSizeIndex sizes = new LogSizeIndex();
+    private final ArrayDeque<PendingWrite> unpersisted = new ArrayDeque<>();
+    private final ArrayDeque<PendingWrite> unsynced = new ArrayDeque<>();
     private final long cacheBytes;
     private final ArrayList<LogEntry> cache = new ArrayList<>();
     private int cacheStart;
@@ -42,7 +42,7 @@ final class RaftLog {
     private long largest;
 
     /** A write in progress, and the last index that is durable once this write and all earlier writes are. */
-    private record Mark(long sequence, long index, long since) {}
+    private record PendingWrite(long sequence, long index, long since) {}
 
     RaftLog(LogPosition base, long cacheBytes) {
         this.base = base;
@@ -99,7 +99,7 @@ final class RaftLog {
 
     /** Whether a log that ends at the given position is at least as up to date as this log (Raft §5.4.1). */
     boolean isUpToDate(LogPosition other) {
-        return !Entries.isNewer(last(), other);
+        return !LogEntryCodec.isMoreUpToDate(last(), other);
     }
 
     /**
@@ -115,7 +115,7 @@ final class RaftLog {
     }
 
     /** The last index at which this log may agree with a peer's, given the hint that the peer sent. */
-    long agreementAtMost(LogPosition hint) {
+    long lastPossibleMatch(LogPosition hint) {
         return terms.lastWithTermAtMost(Math.min(hint.index(), last), hint.term());
     }
 
@@ -150,10 +150,10 @@ final class RaftLog {
         limit(unsynced, last);
     }
 
-    private static void limit(ArrayDeque<Mark> marks, long index) {
+    private static void limit(ArrayDeque<PendingWrite> marks, long index) {
         for (int i = marks.size(); i > 0; i--) {
-            Mark mark = marks.removeFirst();
-            marks.addLast(new Mark(mark.sequence, Math.min(mark.index, index), mark.since));
+            PendingWrite mark = marks.removeFirst();
+            marks.addLast(new PendingWrite(mark.sequence, Math.min(mark.index, index), mark.since));
         }
     }
 
@@ -195,10 +195,11 @@ final class RaftLog {
 
     /** Records that a write has been issued that brings the stored log up to the current last entry. */
     void writing(long sequence, long now) {
-        Mark mark = new Mark(sequence, last, now);
+        PendingWrite mark = new PendingWrite(sequence, last, now);
         unpersisted.addLast(mark);
-        if (unsynced.size() >= UNSYNCED_MARKS) {
-            unsynced.removeLast(); // When syncs are rare or never happen, merge the newest writes: the next sync covers them all.
+        if (unsynced.size() >= MAX_UNSYNCED_WRITES) {
+            unsynced.removeLast(); // When syncs are rare or never happen, merge the newest writes: the next sync covers
+            // them all.
         }
         unsynced.addLast(mark);
     }
@@ -212,7 +213,7 @@ final class RaftLog {
      * Returns the bytes that the disk may have to handle before it completes a read: the current write plus the largest
      * entry.
      */
-    long mostToRead() {
+    long maxBytesBeforeRead() {
         return largest + writingBytes();
     }
 
@@ -227,14 +228,14 @@ final class RaftLog {
     }
 
     void persisted(long sequence) {
-        persisted = Math.max(persisted, vouched(unpersisted, sequence));
+        persisted = Math.max(persisted, removeCompleted(unpersisted, sequence));
     }
 
     void synced(long sequence) {
-        synced = Math.max(synced, vouched(unsynced, sequence));
+        synced = Math.max(synced, removeCompleted(unsynced, sequence));
     }
 
-    private static long vouched(ArrayDeque<Mark> marks, long sequence) {
+    private static long removeCompleted(ArrayDeque<PendingWrite> marks, long sequence) {
         long index = 0;
         while (!marks.isEmpty() && marks.getFirst().sequence <= sequence) {
             index = marks.removeFirst().index;
@@ -270,7 +271,7 @@ final class RaftLog {
      * Returns the leading entries, up to an index, that the log still contains. The entries were read from the log
      * store a while ago, and some may have been truncated and rewritten since.
      */
-    List<LogEntry> stillHeld(List<LogEntry> entries, long through) {
+    List<LogEntry> unchangedPrefix(List<LogEntry> entries, long through) {
         int end = 0;
         while (end < entries.size()
                 && entries.get(end).index() <= through
@@ -287,7 +288,7 @@ final class RaftLog {
     }
 
     /** Recomputes {@link #cachedBytes} from the cached entries instead of the running counter. */
-    long cachedBytesAnew() {
+    long recomputeCachedBytes() {
         long bytes = 0;
         for (int i = cacheStart; i < cache.size(); i++) {
             bytes += cache.get(i).cost();
@@ -310,7 +311,7 @@ final class RaftLog {
     void evict(long done) {
         while (cacheStart < cache.size()) {
             long index = cache.get(cacheStart).index();
-            long allowed = index <= done ? Math.min(KEPT_WHEN_DONE, cacheBytes) : cacheBytes;
+            long allowed = index <= done ? Math.min(MIN_CACHE_BYTES, cacheBytes) : cacheBytes;
             if (index > persisted || cachedBytes <= allowed) {
                 break;
             }

@@ -1,8 +1,8 @@
 package dev.huck.raft.core.consensus;
 
-import dev.huck.raft.core.cluster.Rejection;
-import dev.huck.raft.core.message.Message.ReadIndexReply;
-import dev.huck.raft.core.message.Message.ReadIndexRequest;
+import dev.huck.raft.core.model.cluster.RejectionReason;
+import dev.huck.raft.core.model.message.RaftMessage.ReadIndexReply;
+import dev.huck.raft.core.model.message.RaftMessage.ReadIndexRequest;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,18 +18,18 @@ final class ReadIndex {
      * The maximum number of pending reads. Beyond that, this node's clients get a busy error, and other nodes repeat
      * their requests.
      */
-    static final int MOST = 4096;
+    static final int MAX_PENDING_READS = 4096;
 
     private final Leader leading;
-    private Readers waiting = new Readers();
-    private Readers asked = new Readers();
+    private PendingReads waiting = new PendingReads();
+    private PendingReads confirming = new PendingReads();
     private long askedRound;
     private long askedIndex;
 
     /**
      * Reads that wait for a read index: this node's batches, and other nodes with the token of their newest request.
      */
-    private static final class Readers {
+    private static final class PendingReads {
         final List<Long> batches = new ArrayList<>();
         final Map<Long, Long> peers = new LinkedHashMap<>();
 
@@ -47,10 +47,10 @@ final class ReadIndex {
     }
 
     void add(long batch) {
-        if (held() < MOST) {
+        if (pendingCount() < MAX_PENDING_READS) {
             waiting.batches.add(batch);
         } else {
-            leading.raft.outbox.add(new Effect.Rejected(batch, Rejection.BUSY));
+            leading.raft.outbox.add(new RaftEffect.Rejected(batch, RejectionReason.BUSY));
         }
     }
 
@@ -59,7 +59,7 @@ final class ReadIndex {
      * node is enough.
      */
     void add(ReadIndexRequest request) {
-        if (held() < MOST || waiting.peers.containsKey(request.from())) {
+        if (pendingCount() < MAX_PENDING_READS || waiting.peers.containsKey(request.from())) {
             waiting.peers.put(request.from(), request.token());
         }
     }
@@ -68,13 +68,13 @@ final class ReadIndex {
      * Returns the number of pending reads. Reads stay pending until the term's first entry is committed and a quorum
      * has replied, even when their clients have given up.
      */
-    int held() {
-        return waiting.size() + asked.size();
+    int pendingCount() {
+        return waiting.size() + confirming.size();
     }
 
     /** Whether a heartbeat round for reads is in progress. Reads that arrive now wait for the next round. */
-    boolean asks() {
-        return !asked.isEmpty();
+    boolean isConfirming() {
+        return !confirming.isEmpty();
     }
 
     /**
@@ -82,38 +82,38 @@ final class ReadIndex {
      * committed yet.
      */
     void flush() {
-        if (waiting.isEmpty() || !asked.isEmpty() || !leading.hasOpened()) {
+        if (waiting.isEmpty() || !confirming.isEmpty() || !leading.hasCommittedInTerm()) {
             return;
         }
         Raft raft = leading.raft;
-        asked = waiting;
-        waiting = new Readers();
+        confirming = waiting;
+        waiting = new PendingReads();
         askedIndex = raft.commit;
         askedRound = leading.replication.heartbeat();
         confirm();
     }
 
     void confirm() {
-        if (!asked.isEmpty() && leading.replication.confirmedRound() >= askedRound) {
+        if (!confirming.isEmpty() && leading.replication.confirmedRound() >= askedRound) {
             Raft raft = leading.raft;
-            for (long batch : asked.batches) {
-                raft.outbox.add(new Effect.ReadReady(batch, askedIndex));
+            for (long batch : confirming.batches) {
+                raft.outbox.add(new RaftEffect.ReadReady(batch, askedIndex));
             }
-            asked.peers.forEach(
+            confirming.peers.forEach(
                     (peer, token) -> raft.send(new ReadIndexReply(raft.self, peer, raft.term, token, askedIndex)));
             // The next round starts at the end of this event-loop iteration and includes the reads that arrive in it.
-            asked = new Readers();
+            confirming = new PendingReads();
         }
     }
 
     /** Rejects this node's pending reads. Other nodes reject their own reads when they see the new term. */
     void reject() {
-        for (Readers readers : List.of(asked, waiting)) {
+        for (PendingReads readers : List.of(confirming, waiting)) {
             for (long batch : readers.batches) {
-                leading.raft.outbox.add(new Effect.Rejected(batch, Rejection.NOT_LEADER));
+                leading.raft.outbox.add(new RaftEffect.Rejected(batch, RejectionReason.NOT_LEADER));
             }
         }
-        asked = new Readers();
-        waiting = new Readers();
+        confirming = new PendingReads();
+        waiting = new PendingReads();
     }
 }

@@ -6,22 +6,22 @@ import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.MessageListener;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.Session;
-import dev.huck.raft.core.commands.BuiltIns;
-import dev.huck.raft.core.contract.Cluster;
-import dev.huck.raft.core.contract.MachineFactory;
-import dev.huck.raft.core.contract.Mail;
-import dev.huck.raft.core.contract.ReplicatedMachine;
-import dev.huck.raft.core.contract.Replicator;
-import dev.huck.raft.core.env.Environment;
-import dev.huck.raft.core.host.ClientCounters;
-import dev.huck.raft.core.host.Host;
-import dev.huck.raft.core.service.ClientCommands;
-import dev.huck.raft.core.service.ClientContext;
-import dev.huck.raft.core.service.LocalClient;
-import dev.huck.raft.core.service.MachineRunner;
-import dev.huck.raft.core.service.ServerWiring;
-import dev.huck.raft.core.session.Clients;
-import dev.huck.raft.core.storage.SnapshotFiles;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.engine.DigestChannel;
+import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.engine.ReplicatedMachineFactory;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.jvm.ClientCounters;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.command.BuiltInCommands;
+import dev.huck.raft.core.server.connection.ClientContext;
+import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.connection.LocalClient;
+import dev.huck.raft.core.server.connection.ServerWiring;
+import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Assembles the engine-independent part of a node: the state machine, the built-in commands and the client connections.
  */
-public final class ClientService implements MachineFactory {
-    private final Host host;
+public final class ClientService implements ReplicatedMachineFactory {
+    private final ProcessResources host;
     private final Supplier<? extends Machine> machines;
-    private final SnapshotFiles snapshots;
+    private final SnapshotStore snapshots;
     private final Runnable shutdown;
     // Set while the node is constructed. Other threads see the value because they reach it through a final field of the
     // node.
@@ -46,7 +46,8 @@ public final class ClientService implements MachineFactory {
      * @param snapshots the stored snapshots of the state machine
      * @param shutdown starts stopping the node, without waiting for the end
      */
-    public ClientService(Host host, Supplier<? extends Machine> machines, SnapshotFiles snapshots, Runnable shutdown) {
+    public ClientService(
+            ProcessResources host, Supplier<? extends Machine> machines, SnapshotStore snapshots, Runnable shutdown) {
         this.shutdown = shutdown;
         this.host = host;
         this.machines = machines;
@@ -54,10 +55,10 @@ public final class ClientService implements MachineFactory {
     }
 
     @Override
-    public ReplicatedMachine open(Replicator replicator, Cluster cluster, Mail mail) {
+    public ReplicatedMachine open(Replicator replicator, ClusterAdmin cluster, DigestChannel mail) {
         Environment environment = host.environment();
         ClientCounters counters = new ClientCounters(environment.nanoTime());
-        BuiltIns commands = new BuiltIns(
+        BuiltInCommands commands = new BuiltInCommands(
                 host,
                 cluster,
                 counters,
@@ -80,12 +81,12 @@ public final class ClientService implements MachineFactory {
      * @return the handler that receives the connection's commands
      */
     public Session connected(ClientConnection connection) {
-        return new ClientCommands(connection, context(), machine());
+        return new ClientHandler(connection, context(), runner());
     }
 
     /** Opens an in-process client with all permissions. */
     public Client client() {
-        return new LocalClient(context(), machine());
+        return new LocalClient(context(), runner());
     }
 
     /**
@@ -94,18 +95,18 @@ public final class ClientService implements MachineFactory {
      * @param remote the address of that connection's client
      */
     public Client client(String remote) {
-        return new LocalClient(context(), machine(), remote);
+        return new LocalClient(context(), runner(), remote);
     }
 
     /** Subscribes an in-process listener to a channel, and returns an action that unsubscribes the listener. */
     public Runnable listen(String channel, MessageListener listener) {
-        return context().audience().listen(channel, listener);
+        return context().pubSub().listen(channel, listener);
     }
 
     /** Whether the given credentials permit a command. */
-    public boolean may(String remote, String user, String password, Command command) {
-        try (LocalClient client = new LocalClient(context(), machine(), remote)) {
-            return client.may(user, password, command);
+    public boolean isPermitted(String remote, String user, String password, Command command) {
+        try (LocalClient client = new LocalClient(context(), runner(), remote)) {
+            return client.isPermitted(user, password, command);
         }
     }
 
@@ -116,11 +117,11 @@ public final class ClientService implements MachineFactory {
 
     /** Returns the error reply for clients while the state machine is out of service; null while it is in service. */
     @Nullable
-    public String suspect() {
-        return machine().suspect();
+    public String outOfServiceError() {
+        return runner().outOfServiceError();
     }
 
-    Clients replicated() {
+    ReplicatedClientState replicatedClients() {
         return wiring().replicatedClients();
     }
 
@@ -128,7 +129,7 @@ public final class ClientService implements MachineFactory {
         return wiring().context();
     }
 
-    private MachineRunner machine() {
+    private StateMachineRunner runner() {
         return wiring().runner();
     }
 

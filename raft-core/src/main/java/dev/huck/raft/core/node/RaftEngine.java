@@ -7,10 +7,10 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.Engine;
 import dev.huck.raft.api.spi.LogStoreProvider;
 import dev.huck.raft.api.spi.Providers;
-import dev.huck.raft.core.host.LogFolder;
-import dev.huck.raft.core.host.LogOutput;
-import dev.huck.raft.core.host.RealEnvironment;
-import dev.huck.raft.core.offline.StoppedNode;
+import dev.huck.raft.core.offline.OfflineNodeDirectory;
+import dev.huck.raft.core.platform.jvm.LogFolder;
+import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
+import dev.huck.raft.core.platform.jvm.Slf4jProviderCheck;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -49,9 +49,9 @@ public final class RaftEngine implements Engine {
 
     @Override
     public Node open(Options options, Supplier<? extends Machine> machine) {
-        LogOutput.check(LoggerFactory.getILoggerFactory(), System.err);
+        Slf4jProviderCheck.check(LoggerFactory.getILoggerFactory(), System.err);
         CompletableFuture<RaftNode> opened = new CompletableFuture<>();
-        RealEnvironment environment = new RealEnvironment(options, ServingNode.failuresOf(opened));
+        ProductionEnvironment environment = new ProductionEnvironment(options, AbstractNode.failureHandler(opened));
         try {
             RaftNode node = RaftNode.open(environment, options, machine);
             opened.complete(node);
@@ -64,6 +64,6 @@ public final class RaftEngine implements Engine {
 
     @Override
     public NodeDirectory directory(Path directory) {
-        return StoppedNode.open(directory);
+        return OfflineNodeDirectory.open(directory);
     }
 }

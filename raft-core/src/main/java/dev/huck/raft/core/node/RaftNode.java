@@ -7,19 +7,19 @@ import dev.huck.raft.api.Options;
 import dev.huck.raft.api.PastEvent;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.Transport;
-import dev.huck.raft.core.boot.Boot;
-import dev.huck.raft.core.boot.StartingLog;
-import dev.huck.raft.core.check.NodeView;
 import dev.huck.raft.core.consensus.Raft;
-import dev.huck.raft.core.contract.Cluster;
-import dev.huck.raft.core.env.Environment;
-import dev.huck.raft.core.host.FileTrouble;
-import dev.huck.raft.core.host.Host;
-import dev.huck.raft.core.offline.Restore;
-import dev.huck.raft.core.replica.EventLoop;
-import dev.huck.raft.core.storage.NodeFile;
-import dev.huck.raft.core.storage.NodeRecord;
-import dev.huck.raft.core.storage.SnapshotFiles;
+import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.offline.BackupRestorer;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.jvm.IoErrors;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.storage.NodeFile;
+import dev.huck.raft.core.platform.storage.NodeRecord;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.replica.loop.RaftEventLoop;
+import dev.huck.raft.core.replica.recovery.NodeStartup;
+import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -33,16 +33,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running node of the Raft engine. This class opens and closes the node and implements its API; the {@link EventLoop}
+ * A running node of the Raft engine. This class opens and closes the node and implements its API; the {@link RaftEventLoop}
  * does the work.
  */
-public final class RaftNode extends ServingNode {
+public final class RaftNode extends AbstractNode {
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
 
     private final NodeRecord record;
-    private final Host host;
+    private final ProcessResources host;
     private final ClientService clients;
-    private final EventLoop loop;
+    private final RaftEventLoop loop;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final AtomicBoolean ending = new AtomicBoolean();
     /** Allocated in advance, because the heap may be full when the node has to stop. */
@@ -55,23 +55,24 @@ public final class RaftNode extends ServingNode {
      * @return the running node
      */
     public static RaftNode open(Environment environment, Options options, Supplier<? extends Machine> machines) {
-        Opened opened = new Opened();
+        OpenedResources opened = new OpenedResources();
         try {
             opened.transport = environment.openTransport();
-            String address = advertised(options, opened.transport);
-            Restore.ifWanted(environment, options, address, machines);
+            String address = advertisedAddress(options, opened.transport);
+            BackupRestorer.restoreIfRequested(environment, options, address, machines);
             opened.file = NodeFile.open(environment.disk());
             // The log is opened before anything is written, so that a missing log store leaves the directory unchanged.
-            opened.log = StartingLog.open(environment, opened.file, options.durability());
+            opened.log = StartupLogRecovery.open(environment, opened.file, options.durability());
             NodeRecord before = opened.file.record();
-            if (environment.forgetsLog()) {
+            if (environment.isLogVolatile()) {
                 before = null;
-                Boot.forget(environment.disk());
+                NodeStartup.deleteSnapshots(environment.disk());
             }
-            SnapshotFiles snapshots = SnapshotFiles.open(environment.disk(), options.snapshotsKept());
-            NodeRecord record = Boot.identify(environment, options, opened.file, before, opened.log, address);
-            record = Boot.dropUntrusted(record, opened.file, opened.log, snapshots.newest());
-            record = Boot.found(
+            SnapshotStore snapshots = SnapshotStore.open(environment.disk(), options.snapshotsKept());
+            NodeRecord record =
+                    NodeStartup.loadOrCreateIdentity(environment, options, opened.file, before, opened.log, address);
+            record = NodeStartup.dropUntrusted(record, opened.file, opened.log, snapshots.newest());
+            record = NodeStartup.createClusterIfNew(
                     record,
                     options,
                     opened.file,
@@ -79,13 +80,13 @@ public final class RaftNode extends ServingNode {
                     snapshots.newest() != null,
                     () -> machines.get().versions(),
                     environment.wallNanos());
-            record = Boot.raiseTerm(record, opened.file, snapshots.newest());
+            record = NodeStartup.raiseTerm(record, opened.file, snapshots.newest());
             RaftNode node = new RaftNode(environment, options, machines, opened, record, snapshots);
             node.start();
             return node;
         } catch (IOException e) {
             opened.close();
-            throw new HuckException.StorageFailed("ERR " + FileTrouble.describe(e), e);
+            throw new HuckException.StorageFailed("ERR " + IoErrors.describe(e), e);
         } catch (RuntimeException | Error e) {
             opened.close();
             throw e;
@@ -93,7 +94,7 @@ public final class RaftNode extends ServingNode {
     }
 
     /** The resources that must be closed if opening the node fails halfway. */
-    private static final class Opened {
+    private static final class OpenedResources {
         @Nullable
         Transport transport;
 
@@ -101,7 +102,7 @@ public final class RaftNode extends ServingNode {
         NodeFile file;
 
         @Nullable
-        StartingLog log;
+        StartupLogRecovery log;
 
         void close() {
             close(transport);
@@ -125,14 +126,14 @@ public final class RaftNode extends ServingNode {
             Environment environment,
             Options options,
             Supplier<? extends Machine> machines,
-            Opened opened,
+            OpenedResources opened,
             NodeRecord record,
-            SnapshotFiles snapshots)
+            SnapshotStore snapshots)
             throws IOException {
         this.record = record;
-        this.host = Host.of(environment, options, Objects.requireNonNull(opened.transport));
+        this.host = ProcessResources.of(environment, options, Objects.requireNonNull(opened.transport));
         this.clients = new ClientService(host, machines, snapshots, this::shutdown);
-        this.loop = new EventLoop(
+        this.loop = new RaftEventLoop(
                 host,
                 Objects.requireNonNull(opened.file),
                 Objects.requireNonNull(opened.log),
@@ -144,11 +145,11 @@ public final class RaftNode extends ServingNode {
     private void start() {
         host.transport().start(this);
         loop.start();
-        host.start(loop::tell);
+        host.start(loop::publishEvent);
     }
 
     @Override
-    protected Host host() {
+    protected ProcessResources host() {
         return host;
     }
 
@@ -158,7 +159,7 @@ public final class RaftNode extends ServingNode {
     }
 
     @Override
-    protected Cluster cluster() {
+    protected ClusterAdmin cluster() {
         return loop.cluster();
     }
 
@@ -199,8 +200,8 @@ public final class RaftNode extends ServingNode {
      * Returns a view of the memory that the node holds outside the consensus core, for tests that run the node on one
      * thread.
      */
-    public NodeView memory() {
-        return new NodeMemory(host.budget(), loop, clients::replicated);
+    public NodeMemoryView memory() {
+        return new RaftNodeMemoryView(host.budget(), loop, clients::replicatedClients);
     }
 
     @Override
@@ -226,7 +227,7 @@ public final class RaftNode extends ServingNode {
     @Override
     public CompletionStage<Void> shutdown() {
         if (closing.compareAndSet(false, true)) {
-            loop.wind(this::stop);
+            loop.shutDownGracefully(this::stop);
         }
         return closed();
     }
@@ -247,9 +248,9 @@ public final class RaftNode extends ServingNode {
 
     private void stop() {
         try {
-            loop.stop(this::end);
+            loop.stop(this::finishStopping);
         } catch (RuntimeException | Error e) {
-            end(e); // The event loop does not start stopping a second time.
+            finishStopping(e); // The event loop does not start stopping a second time.
             throw e;
         }
     }
@@ -258,7 +259,7 @@ public final class RaftNode extends ServingNode {
      * Closes the process-wide resources, at most once. The argument is the exception that prevented the event loop from
      * closing, or null.
      */
-    private void end(@Nullable Throwable trouble) {
+    private void finishStopping(@Nullable Throwable closeFailure) {
         if (!ending.compareAndSet(false, true)) {
             return;
         }
@@ -269,7 +270,7 @@ public final class RaftNode extends ServingNode {
         } finally {
             // Even if the node was asked to stop, the last sync of the log may have failed.
             Throwable cause = failure();
-            finish(problem(cause == null ? trouble : cause), release);
+            finish(toHuckException(cause == null ? closeFailure : cause), release);
         }
     }
 

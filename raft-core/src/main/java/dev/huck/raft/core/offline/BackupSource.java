@@ -3,10 +3,10 @@ package dev.huck.raft.core.offline;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.core.env.Disk;
-import dev.huck.raft.core.session.Clients;
-import dev.huck.raft.core.storage.BackupFile;
-import dev.huck.raft.core.storage.CorruptSnapshotException;
+import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.storage.BackupFile;
+import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
+import dev.huck.raft.core.server.machine.ReplicatedClientState;
 import java.io.DataInput;
 import java.io.EOFException;
 import java.io.IOException;
@@ -46,7 +46,7 @@ public record BackupSource(Path path) {
      * Loads the backup into a state machine, because only the state machine can detect a backup of another program.
      * Returns the command, if any, that the state machine wants executed first after the restore.
      */
-    public Optional<Command> tryMachine(BackupFile backup, Machine machine) throws IOException {
+    public Optional<Command> loadIntoMachine(BackupFile backup, Machine machine) throws IOException {
         try {
             backup.read(in -> load(in, machine));
             return machine.afterBackup();
@@ -61,7 +61,7 @@ public record BackupSource(Path path) {
 
     /** Reads the content of a snapshot into a new state machine, and fails unless the state machine reads all of it. */
     public static void load(DataInput in, Machine machine) throws IOException {
-        Clients.read(in);
+        ReplicatedClientState.read(in);
         machine.restore(in);
         try {
             in.readByte();

@@ -2,15 +2,15 @@ package dev.huck.raft.core.offline;
 
 import dev.huck.raft.api.DirectoryChange;
 import dev.huck.raft.api.DirectoryDamage;
-import dev.huck.raft.core.boot.OfflineStart;
-import dev.huck.raft.core.host.LogFolder;
-import dev.huck.raft.core.storage.NodeFile;
+import dev.huck.raft.core.platform.jvm.LogFolder;
+import dev.huck.raft.core.platform.storage.NodeFile;
+import dev.huck.raft.core.replica.recovery.OfflineRecovery;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Repairs damage in a stopped node's directory in the same way as the node's next start would. */
 final class DirectoryRepair implements DirectoryChange {
-    private final StoppedNode node;
+    private final OfflineNodeDirectory node;
     private final boolean isOpened;
     private final List<DirectoryDamage> damages;
 
@@ -19,13 +19,13 @@ final class DirectoryRepair implements DirectoryChange {
      *
      * @param isOpened whether the log can be opened and its end is known
      */
-    DirectoryRepair(StoppedNode node, boolean isOpened, List<DirectoryDamage> damages) {
+    DirectoryRepair(OfflineNodeDirectory node, boolean isOpened, List<DirectoryDamage> damages) {
         this.node = node;
         this.isOpened = isOpened;
         this.damages = damages;
     }
 
-    private static boolean isOfLog(DirectoryDamage damage) {
+    private static boolean isLogDamage(DirectoryDamage damage) {
         return damage.file().equals(LogFolder.NAME);
     }
 
@@ -35,18 +35,20 @@ final class DirectoryRepair implements DirectoryChange {
         for (DirectoryDamage damage : damages) {
             if (damage.file().equals("node")) {
                 steps.add("Rewrite the damaged copy in the file node from the intact one.");
-            } else if (damage.file().equals(Found.REMNANT)) {
+            } else if (damage.file().equals(DirectoryScan.SALVAGED_TAIL)) {
                 steps.add("Rename the damaged file remnant to remnant.bad, and mark this node as recovering, because it"
                         + " may have lost entries that it acknowledged.");
-            } else if (damage.file().equals(Found.LOG_FILES)) {
+            } else if (damage.file().equals(DirectoryScan.LOG_FILES)) {
                 steps.add("Rewrite the log's files with all intact entries.");
-            } else if (!isOfLog(damage)) {
+            } else if (!isLogDamage(damage)) {
                 steps.add("Keep " + damage.file() + " as " + damage.file() + ".bad, and use the previous snapshot.");
             }
         }
-        DirectoryDamage first =
-                damages.stream().filter(DirectoryRepair::isOfLog).findFirst().orElse(null);
-        if (first != null && isCut(first)) {
+        DirectoryDamage first = damages.stream()
+                .filter(DirectoryRepair::isLogDamage)
+                .findFirst()
+                .orElse(null);
+        if (first != null && canTruncateAt(first)) {
             steps.add("Truncate the log before entry " + first.index()
                     + ", and save the intact entries after it in the file remnant.");
         } else if (first != null) {
@@ -60,19 +62,21 @@ final class DirectoryRepair implements DirectoryChange {
      * Whether the log can be truncated at the damage, keeping its intact entries: the damaged index and the log's end
      * must be known.
      */
-    private boolean isCut(DirectoryDamage first) {
+    private boolean canTruncateAt(DirectoryDamage first) {
         return first.index() > 0 && isOpened;
     }
 
     @Override
     public List<String> losses() {
-        DirectoryDamage first =
-                damages.stream().filter(DirectoryRepair::isOfLog).findFirst().orElse(null);
+        DirectoryDamage first = damages.stream()
+                .filter(DirectoryRepair::isLogDamage)
+                .findFirst()
+                .orElse(null);
         if (first == null) {
             return List.of();
         }
         return List.of(
-                isCut(first)
+                canTruncateAt(first)
                         ? "Damaged entries that no snapshot here covers. The node gets them back from other nodes that"
                                 + " have them, and does not lead until then."
                         : "Entries that no snapshot here covers. The node gets them again from its cluster's leader,"
@@ -83,8 +87,8 @@ final class DirectoryRepair implements DirectoryChange {
     public List<String> carryOut() {
         return node.change(environment -> {
             try (NodeFile file = NodeFile.open(environment.disk());
-                    OfflineStart repair = OfflineStart.begin(environment, file)) {
-                return repair.told();
+                    OfflineRecovery repair = OfflineRecovery.begin(environment, file)) {
+                return repair.describeRepairs();
             }
         });
     }

@@ -4,8 +4,8 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
-import dev.huck.raft.core.entry.Entries;
-import dev.huck.raft.core.entry.SessionTag;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.entry.SessionTag;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,14 +20,14 @@ import java.util.List;
  */
 record DroppedCommands(long index, int ordinal, long last) {
     /** Replaces a dropped command: the engine ignores an engine command that it does not know. */
-    private static final Command NOTHING = Command.of(SessionTag.ENGINE, "dropped");
+    private static final Command NO_OP = Command.of(SessionTag.ENGINE, "dropped");
 
     /**
      * Finds the first command to drop in the log.
      *
      * @throws HuckException.StartFailed if the log has no such command, or a snapshot already covers it
      */
-    static DroppedCommands from(StoppedNode node, Found found, long index, int ordinal) {
+    static DroppedCommands from(OfflineNodeDirectory node, DirectoryScan found, long index, int ordinal) {
         long covered = found.snapshot().index();
         long last = found.usable().index();
         if (index <= covered) {
@@ -68,7 +68,8 @@ record DroppedCommands(long index, int ordinal, long last) {
     void removeFrom(LogStore log) throws IOException {
         List<LogEntry> shortened = new ArrayList<>();
         log.read(index, entry -> {
-            shortened.add(new LogEntry(index, entry.term(), Entries.cutShort(entry.payload(), ordinal, NOTHING)));
+            shortened.add(new LogEntry(
+                    index, entry.term(), LogEntryCodec.replaceLastCommands(entry.payload(), ordinal, NO_OP)));
             return false;
         });
         log.truncateSuffix(index);

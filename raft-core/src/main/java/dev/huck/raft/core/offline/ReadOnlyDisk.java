@@ -1,7 +1,7 @@
 package dev.huck.raft.core.offline;
 
-import dev.huck.raft.core.env.Disk;
-import dev.huck.raft.core.host.RealDisk;
+import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.jvm.FileSystemDisk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -19,7 +19,7 @@ public final class ReadOnlyDisk implements Disk {
 
     @Override
     public List<String> list(String folder) throws IOException {
-        return RealDisk.list(directory.resolve(folder), folder);
+        return FileSystemDisk.list(directory.resolve(folder), folder);
     }
 
     @Override

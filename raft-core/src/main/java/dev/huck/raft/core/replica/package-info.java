@@ -1,5 +1,2 @@
-/**
- * The runtime around one consensus core: its event loop, its ordered durable writes, and the path of clients' commands
- * through the core.
- */
+/** The Raft replication engine: connects the consensus algorithm to the log, the disk and the other nodes. */
 package dev.huck.raft.core.replica;

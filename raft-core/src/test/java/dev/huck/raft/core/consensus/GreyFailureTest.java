@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Role;
-import dev.huck.raft.core.cluster.Rejection;
-import dev.huck.raft.core.consensus.CoreCluster.Host;
-import dev.huck.raft.core.message.Message;
-import dev.huck.raft.core.message.Message.TimeoutNow;
+import dev.huck.raft.core.consensus.ScriptedRaftCluster.ScriptedNode;
+import dev.huck.raft.core.model.cluster.RejectionReason;
+import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -18,99 +18,101 @@ import org.junit.jupiter.api.Test;
  */
 class GreyFailureTest {
     /** Three times the maximum election timeout, in milliseconds. */
-    private static final long SOON = 3 * CoreCluster.SETTINGS.electionMaxNanos() / CoreCluster.MILLIS;
+    private static final long THREE_TIMEOUTS_MILLIS =
+            3 * ScriptedRaftCluster.SETTINGS.electionMaxNanos() / ScriptedRaftCluster.MILLIS;
 
-    private final CoreCluster cluster = CoreCluster.of(3).start();
-    private final Host first = cluster.elect();
+    private final ScriptedRaftCluster cluster = ScriptedRaftCluster.of(3).start();
+    private final ScriptedNode first = cluster.elect();
 
     /** Returns the leader with the highest term. */
-    private Host leader() {
-        Host best = first;
-        for (Host host : cluster.hosts.values()) {
-            if (host.up().role() == Role.LEADER
-                    && (best.up().role() != Role.LEADER
-                            || host.up().term() > best.up().term())) {
+    private ScriptedNode leader() {
+        ScriptedNode best = first;
+        for (ScriptedNode host : cluster.hosts.values()) {
+            if (host.runningRaft().role() == Role.LEADER
+                    && (best.runningRaft().role() != Role.LEADER
+                            || host.runningRaft().term() > best.runningRaft().term())) {
                 best = host;
             }
         }
-        assertEquals(Role.LEADER, best.up().role());
+        assertEquals(Role.LEADER, best.runningRaft().role());
         return best;
     }
 
     @Test
-    void leaderWhoseMachineStandsStillHandsOver() {
+    void leaderWithAStalledStateMachineTransfersLeadership() {
         first.stuckMachine = true;
         cluster.propose(first, "set");
-        cluster.run(SOON);
+        cluster.run(THREE_TIMEOUTS_MILLIS);
         assertNotEquals(first.id, leader().id);
         assertTrue(leader().commands().contains("set"));
     }
 
     @Test
-    void leaderWhoseMachineStandsStillGoesSilentWhenNobodyTakesOver() {
+    void leaderWithAStalledStateMachineStepsDownIfNoNodeTakesOver() {
         cluster.drop = message -> message instanceof TimeoutNow;
         first.stuckMachine = true;
         cluster.propose(first, "set");
-        cluster.run(2 * SOON);
+        cluster.run(2 * THREE_TIMEOUTS_MILLIS);
         assertNotEquals(first.id, leader().id);
     }
 
     @Test
-    void commandThatIsSlowOnEveryNodeChangesNoLeader() {
+    void commandThatIsSlowOnEveryNodeDoesNotChangeTheLeader() {
         cluster.hosts.values().forEach(host -> host.stuckMachine = true);
-        long term = first.up().term();
+        long term = first.runningRaft().term();
         cluster.propose(first, "set");
-        cluster.run(10 * SOON);
-        long index = first.up().commitIndex();
-        cluster.host(first.id == 1 ? 2 : 1).step(new Event.Applied(index));
-        cluster.run(SOON / 6); // The nodes don't all finish the command at the same moment.
-        first.step(new Event.Applied(index));
-        cluster.run(SOON);
+        cluster.run(10 * THREE_TIMEOUTS_MILLIS);
+        long index = first.runningRaft().commitIndex();
+        cluster.host(first.id == 1 ? 2 : 1).step(new RaftEvent.Applied(index));
+        cluster.run(THREE_TIMEOUTS_MILLIS / 6); // The nodes don't all finish the command at the same moment.
+        first.step(new RaftEvent.Applied(index));
+        cluster.run(THREE_TIMEOUTS_MILLIS);
         assertEquals(first.id, leader().id);
-        assertEquals(term, first.up().term());
+        assertEquals(term, first.runningRaft().term());
     }
 
     @Test
-    void leaderWhoseMachineStandsStillHandsOverToOneThatGoesOn() {
-        Host stuck = cluster.host(first.id == 1 ? 2 : 1); // Judging by its log alone, this node would be the first choice.
+    void stalledLeaderTransfersLeadershipToANodeWhoseStateMachineProgresses() {
+        ScriptedNode stuck =
+                cluster.host(first.id == 1 ? 2 : 1); // Judging by its log alone, this node would be the first choice.
         first.stuckMachine = true;
         stuck.stuckMachine = true;
         cluster.propose(first, "set");
-        cluster.run(SOON);
+        cluster.run(THREE_TIMEOUTS_MILLIS);
         assertEquals(6 - first.id - stuck.id, leader().id);
         assertEquals(0, leaderships(stuck));
     }
 
     @Test
-    void leaderWhoseMachineStandsStillLeadsOnIfTheOneThatWasAheadHasGone() {
-        Host ahead = cluster.host(first.id == 1 ? 2 : 1);
+    void stalledLeaderKeepsLeadingIfTheNodeThatWasAheadIsGone() {
+        ScriptedNode ahead = cluster.host(first.id == 1 ? 2 : 1);
         cluster.hosts.values().forEach(host -> host.stuckMachine = host.id != ahead.id);
-        long term = first.up().term();
+        long term = first.runningRaft().term();
         cluster.propose(first, "set");
         cluster.run(300);
         cluster.cutOff.add(ahead.id);
-        cluster.run(3 * SOON);
+        cluster.run(3 * THREE_TIMEOUTS_MILLIS);
         assertEquals(first.id, leader().id);
-        assertEquals(term, first.up().term());
+        assertEquals(term, first.runningRaft().term());
     }
 
     @Test
-    void inProtocolOneALeaderWhoseMachineStandsStillHandsOverToTheLongestLog() {
+    void inProtocolOneAStalledLeaderTransfersLeadershipToTheLongestLog() {
         cluster.run(300); // The nodes have reported their applied indexes so far, and stop doing so from here on.
-        cluster.hosts.values().forEach(host -> host.up().protocolMax(1));
-        Host lagging = cluster.host(first.id == 1 ? 2 : 1);
+        cluster.hosts.values().forEach(host -> host.runningRaft().protocolMax(1));
+        ScriptedNode lagging = cluster.host(first.id == 1 ? 2 : 1);
         lagging.slowDisk = true;
         first.stuckMachine = true;
         cluster.propose(first, "set");
-        cluster.run(SOON / 2);
+        cluster.run(THREE_TIMEOUTS_MILLIS / 2);
         assertEquals(6 - first.id - lagging.id, leader().id);
     }
 
     @Test
-    void leaderWhoseDiskHangsHandsOverOrGoesSilent() {
+    void leaderWhoseDiskHangsLosesLeadership() {
         first.slowDisk = true;
         cluster.propose(first, "set");
-        cluster.run(SOON);
+        cluster.run(THREE_TIMEOUTS_MILLIS);
         assertNotEquals(first.id, leader().id);
     }
 
@@ -118,37 +120,37 @@ class GreyFailureTest {
      * The event loop reports a stalled disk to the core, because the disk may hang while the log has nothing to write.
      */
     @Test
-    void leaderWhoseDiskAnswersNothingGoesSilent() {
-        first.step(new Event.DiskStalled());
-        assertEquals(Role.FOLLOWER, first.up().role());
+    void leaderStepsDownWhenItsDiskIsReportedAsStalled() {
+        first.step(new RaftEvent.DiskStalled());
+        assertEquals(Role.FOLLOWER, first.runningRaft().role());
     }
 
     /** At the assumed minimum of eight megabytes a second, a command of 100 MB takes twelve seconds. */
     @Test
-    void leaderWhoseDiskWritesALargeCommandLeadsOnForAsLongAsThatMayTake() {
+    void leaderGetsALongerDiskTimeoutWhileWritingALargeCommand() {
         first.slowDisk = true;
-        first.step(new Event.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1));
+        first.step(new RaftEvent.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1));
         cluster.run(12_000);
         assertEquals(first.id, leader().id);
         first.write();
         cluster.run(1_000);
         assertEquals(first.id, leader().id);
-        first.step(new Event.Propose(2, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1));
-        cluster.run(12_500 + SOON);
+        first.step(new RaftEvent.Propose(2, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1));
+        cluster.run(12_500 + THREE_TIMEOUTS_MILLIS);
         assertNotEquals(first.id, leader().id);
     }
 
     /** Otherwise several copies of the command would be in flight, and each would take just as long. */
     @Test
-    void largeCommandIsNotSentAgainWhileItMayBeOnItsWay() {
+    void largeCommandIsNotResentWhileItMayStillBeInTransit() {
         int[] sent = {0};
         cluster.drop = message -> {
-            boolean large = message instanceof Message.Append append
+            boolean large = message instanceof RaftMessage.Append append
                     && !append.entries().isEmpty();
             sent[0] += large ? 1 : 0;
             return large;
         };
-        first.step(new Event.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1));
+        first.step(new RaftEvent.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1));
         cluster.run(12_000);
         assertEquals(2, sent[0]);
         cluster.run(1_500);
@@ -157,105 +159,107 @@ class GreyFailureTest {
 
     /** A process that allocates memory for a large command, or collects its garbage, answers no messages meanwhile. */
     @Test
-    void nodesWaitLongerForALeaderThatTakesInALargeCommandWithThem() {
+    void followersWaitLongerForTheLeaderWhileALargeCommandIsUnapplied() {
         cluster.hosts.values().forEach(host -> host.stuckMachine = true);
-        first.step(new Event.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1));
+        first.step(new RaftEvent.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1));
         cluster.run(100);
-        long term = first.up().term();
-        standStill(first);
+        long term = first.runningRaft().term();
+        pause(first);
         cluster.run(2_000);
-        goOn(first);
-        cluster.run(SOON);
+        resume(first);
+        cluster.run(THREE_TIMEOUTS_MILLIS);
         assertEquals(first.id, leader().id);
-        assertEquals(term, first.up().term());
-        standStill(first);
-        cluster.run(SOON + 1_500);
+        assertEquals(term, first.runningRaft().term());
+        pause(first);
+        cluster.run(THREE_TIMEOUTS_MILLIS + 1_500);
         assertNotEquals(first.id, leader().id, "it may be gone for good");
     }
 
     @Test
-    void largeCommandThatIsAppliedExcusesNobodyAnyMore() {
-        first.step(new Event.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1));
-        cluster.run(SOON);
-        standStill(first);
+    void electionTimeoutIsNormalAgainOnceTheLargeCommandIsApplied() {
+        first.step(new RaftEvent.Propose(1, List.of(Command.of("set", new byte[100_000_000])), cluster.now, 1));
+        cluster.run(THREE_TIMEOUTS_MILLIS);
+        pause(first);
         cluster.run(1_500);
         assertNotEquals(first.id, leader().id);
     }
 
     @Test
-    void nodesThatAllStoodStillHearEachOtherBeforeTheyGiveTheLeaderUp() {
-        long term = first.up().term();
+    void leaderSurvivesAPauseOfAllNodes() {
+        long term = first.runningRaft().term();
         cluster.frozen.addAll(cluster.hosts.keySet());
-        cluster.run(SOON);
+        cluster.run(THREE_TIMEOUTS_MILLIS);
         cluster.frozen.removeIf(host -> host != first.id);
         cluster.run(50);
         cluster.frozen.clear();
-        cluster.run(SOON);
+        cluster.run(THREE_TIMEOUTS_MILLIS);
         assertEquals(first.id, leader().id);
-        assertEquals(term, leader().up().term());
+        assertEquals(term, leader().runningRaft().term());
     }
 
-    private void standStill(Host host) {
+    private void pause(ScriptedNode host) {
         cluster.frozen.add(host.id);
         cluster.cutOff.add(host.id);
     }
 
-    private void goOn(Host host) {
+    private void resume(ScriptedNode host) {
         cluster.frozen.remove(host.id);
         cluster.cutOff.remove(host.id);
     }
 
-    private static long leaderships(Host host) {
-        return host.seen(Effect.RoleChanged.class).stream()
+    private static long leaderships(ScriptedNode host) {
+        return host.effectsOfType(RaftEffect.RoleChanged.class).stream()
                 .filter(changed -> changed.role() == Role.LEADER)
                 .count();
     }
 
     @Test
-    void leadershipIsNotHandedToOneWhoseMachineIsSuspectToo() {
-        Host suspect = cluster.host(first.id == 1 ? 2 : 1); // This node would otherwise be the first choice.
-        suspect.step(new Event.MachineDistrusted());
-        first.step(new Event.MachineDistrusted());
-        cluster.run(SOON);
+    void leadershipIsNotTransferredToANodeWithASuspectStateMachine() {
+        ScriptedNode suspect = cluster.host(first.id == 1 ? 2 : 1); // This node would otherwise be the first choice.
+        suspect.step(new RaftEvent.StateMachineSuspect());
+        first.step(new RaftEvent.StateMachineSuspect());
+        cluster.run(THREE_TIMEOUTS_MILLIS);
         assertEquals(6 - first.id - suspect.id, leader().id);
         assertEquals(0, leaderships(suspect));
     }
 
     @Test
-    void thoseWhoseMachinesAreAllSuspectDoNotHandOverInCircles() {
-        cluster.hosts.values().forEach(host -> host.step(new Event.MachineDistrusted()));
-        long before = first.up().term();
-        cluster.run(10 * SOON);
-        long shortest = CoreCluster.SETTINGS.electionMinNanos() / CoreCluster.MILLIS;
-        for (Host host : cluster.hosts.values()) {
-            long terms = host.up().term() - before;
-            assertTrue(terms <= 10 * SOON / shortest, terms + " terms, some shorter than an election timeout");
+    void nodesWhoseStateMachinesAreAllSuspectDoNotPassLeadershipInCircles() {
+        cluster.hosts.values().forEach(host -> host.step(new RaftEvent.StateMachineSuspect()));
+        long before = first.runningRaft().term();
+        cluster.run(10 * THREE_TIMEOUTS_MILLIS);
+        long shortest = ScriptedRaftCluster.SETTINGS.electionMinNanos() / ScriptedRaftCluster.MILLIS;
+        for (ScriptedNode host : cluster.hosts.values()) {
+            long terms = host.runningRaft().term() - before;
+            assertTrue(
+                    terms <= 10 * THREE_TIMEOUTS_MILLIS / shortest,
+                    terms + " terms, some shorter than an election timeout");
         }
-        Host rebuilt = cluster.host(first.id == 1 ? 2 : 1);
-        rebuilt.step(new Event.MachineRestarted(0, 0));
-        cluster.run(3 * SOON);
+        ScriptedNode rebuilt = cluster.host(first.id == 1 ? 2 : 1);
+        rebuilt.step(new RaftEvent.StateMachineRebuilt(0, 0));
+        cluster.run(3 * THREE_TIMEOUTS_MILLIS);
         assertEquals(rebuilt.id, leader().id);
-        long term = rebuilt.up().term();
-        cluster.run(10 * SOON);
+        long term = rebuilt.runningRaft().term();
+        cluster.run(10 * THREE_TIMEOUTS_MILLIS);
         assertEquals(rebuilt.id, leader().id);
-        assertEquals(term, rebuilt.up().term());
+        assertEquals(term, rebuilt.runningRaft().term());
     }
 
     @Test
-    void leaderWhoseMachineIsSuspectGoesSilentWhenNobodyTakesOver() {
+    void leaderWithASuspectStateMachineStepsDownIfNoNodeTakesOver() {
         cluster.drop = message -> message instanceof TimeoutNow;
-        first.step(new Event.MachineDistrusted());
-        cluster.run(2 * SOON);
+        first.step(new RaftEvent.StateMachineSuspect());
+        cluster.run(2 * THREE_TIMEOUTS_MILLIS);
         assertNotEquals(first.id, leader().id);
     }
 
     @Test
-    void whoIsElectedWithASuspectMachineTakesNothingOn() {
-        Host suspect = cluster.host(first.id == 1 ? 2 : 1);
-        suspect.step(new Event.MachineDistrusted());
+    void nodeElectedWithASuspectStateMachineRejectsProposals() {
+        ScriptedNode suspect = cluster.host(first.id == 1 ? 2 : 1);
+        suspect.step(new RaftEvent.StateMachineSuspect());
         first.crash();
-        cluster.drop = message -> message instanceof Message.PreVote && message.from() != suspect.id;
-        while (suspect.up().role() != Role.LEADER) {
+        cluster.drop = message -> message instanceof RaftMessage.PreVote && message.from() != suspect.id;
+        while (suspect.runningRaft().role() != Role.LEADER) {
             if (cluster.network.isEmpty()) {
                 cluster.tick();
             } else {
@@ -264,86 +268,86 @@ class GreyFailureTest {
         }
         cluster.propose(suspect, "set");
         assertEquals(
-                Rejection.TRANSFERRING,
-                suspect.seen(Effect.Rejected.class).get(0).reason());
+                RejectionReason.TRANSFERRING,
+                suspect.effectsOfType(RaftEffect.Rejected.class).get(0).reason());
     }
 
     @Test
-    void whoDeclinedMayBeAskedAgainWhenItsMachineIsRebuilt() {
-        Host suspect = cluster.host(first.id == 1 ? 2 : 1);
-        suspect.step(new Event.MachineDistrusted());
-        first.step(new Event.Transfer());
+    void nodeThatDeclinedLeadershipAcceptsItAfterItsStateMachineIsRebuilt() {
+        ScriptedNode suspect = cluster.host(first.id == 1 ? 2 : 1);
+        suspect.step(new RaftEvent.StateMachineSuspect());
+        first.step(new RaftEvent.TransferLeadership());
         cluster.run(700);
         assertEquals(first.id, leader().id, "a leader with a healthy state machine keeps leading");
-        suspect.step(new Event.MachineRestarted(0, 0));
+        suspect.step(new RaftEvent.StateMachineRebuilt(0, 0));
         cluster.cutOff.add(6 - first.id - suspect.id);
         cluster.run(700);
-        first.step(new Event.Transfer());
-        cluster.settle();
+        first.step(new RaftEvent.TransferLeadership());
+        cluster.deliverAll();
         assertEquals(1, leaderships(suspect));
     }
 
     @Test
-    void voterThatIsAloneLeadsWhateverItsMachineIs() {
-        CoreCluster one = CoreCluster.of(1).start();
-        one.host(1).step(new Event.MachineDistrusted());
-        one.run(SOON);
-        assertEquals(Role.LEADER, one.host(1).up().role());
+    void soleVoterKeepsLeadingWithASuspectStateMachine() {
+        ScriptedRaftCluster one = ScriptedRaftCluster.of(1).start();
+        one.host(1).step(new RaftEvent.StateMachineSuspect());
+        one.run(THREE_TIMEOUTS_MILLIS);
+        assertEquals(Role.LEADER, one.host(1).runningRaft().role());
     }
 
     @Test
-    void idleMachineIsNotAStalledOne() {
-        cluster.run(10 * SOON);
+    void idleStateMachineDoesNotCountAsStalled() {
+        cluster.run(10 * THREE_TIMEOUTS_MILLIS);
         assertEquals(first.id, leader().id);
         cluster.propose(first, "set");
-        cluster.run(10 * SOON);
+        cluster.run(10 * THREE_TIMEOUTS_MILLIS);
         assertEquals(first.id, leader().id);
     }
 
     @Test
-    void machineThatIsSlowButGoesOnKeepsItsLeader() {
+    void leaderWithASlowButProgressingStateMachineKeepsLeading() {
         first.stuckMachine = true;
         cluster.propose(first, "set");
         cluster.propose(first, "set");
         cluster.propose(first, "set");
-        long from = first.up().appliedIndex();
+        long from = first.runningRaft().appliedIndex();
         for (int i = 1; i <= 3; i++) {
-            cluster.run(SOON / 4);
-            first.step(new Event.Applied(from + i));
+            cluster.run(THREE_TIMEOUTS_MILLIS / 4);
+            first.step(new RaftEvent.Applied(from + i));
         }
-        cluster.run(SOON);
+        cluster.run(THREE_TIMEOUTS_MILLIS);
         assertEquals(first.id, leader().id);
     }
 
     @Test
-    void followersThatStandStillSlowNobodyDown() {
-        Host slow = cluster.host(first.id == 1 ? 2 : 1);
+    void stalledFollowerDoesNotDelayCommits() {
+        ScriptedNode slow = cluster.host(first.id == 1 ? 2 : 1);
         slow.slowDisk = true;
         slow.stuckMachine = true;
         long before = cluster.now;
         for (int i = 0; i < 100; i++) {
             cluster.propose(first, "set" + i);
-            cluster.settle();
+            cluster.deliverAll();
         }
         assertEquals(before, cluster.now);
         assertEquals(100, first.commands().size());
-        cluster.run(3 * SOON);
+        cluster.run(3 * THREE_TIMEOUTS_MILLIS);
         assertEquals(first.id, leader().id);
         assertEquals(List.of(), slow.commands());
     }
 
     @Test
-    void commandThatIsSlowOnEveryNodeDoesNotLeaveThemWithoutALeaderAfterwards() {
+    void clusterHasALeaderAfterACommandThatWasSlowOnEveryNode() {
         cluster.hosts.values().forEach(host -> host.stuckMachine = true);
         cluster.propose(first, "set");
-        cluster.run(2 * SOON);
+        cluster.run(2 * THREE_TIMEOUTS_MILLIS);
         cluster.hosts.values().forEach(host -> {
             host.stuckMachine = false;
-            host.step(new Event.Applied(host.up().commitIndex()));
+            host.step(new RaftEvent.Applied(host.runningRaft().commitIndex()));
         });
-        Host now = cluster.elect();
+        ScriptedNode now = cluster.elect();
         cluster.propose(now, "get");
-        cluster.run(SOON);
-        assertEquals(now.up().commitIndex(), now.up().appliedIndex());
+        cluster.run(THREE_TIMEOUTS_MILLIS);
+        assertEquals(now.runningRaft().commitIndex(), now.runningRaft().appliedIndex());
     }
 }

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.entry.Entries;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class RaftLogTest {
     private static LogEntry entry(long index, long term) {
-        return new LogEntry(index, term, Entries.noop(index));
+        return new LogEntry(index, term, LogEntryCodec.noop(index));
     }
 
     private static RaftLog log(long... terms) {
@@ -29,7 +29,7 @@ class RaftLogTest {
     }
 
     @Test
-    void aWriteUnderWayDoesNotVouchForEntriesThatReplacedItsOwn() {
+    void writeInProgressDoesNotMakeReplacementEntriesDurable() {
         RaftLog log = log(1, 1, 1);
         log.writing(1, 0);
         log.truncateSuffix(2);
@@ -43,7 +43,7 @@ class RaftLogTest {
     }
 
     @Test
-    void aCompletionVouchesForAllWritesBeforeIt() {
+    void completedWriteMakesAllEarlierWritesDurable() {
         RaftLog log = log(1);
         log.writing(1, 0);
         log.append(entry(2, 1));
@@ -55,18 +55,18 @@ class RaftLogTest {
     }
 
     @Test
-    void entriesReadBeforeATruncationAreNotHeldAfterIt() {
+    void entriesReadBeforeATruncationAreDiscardedAfterIt() {
         RaftLog log = log(1, 1, 1);
         List<LogEntry> read = List.of(entry(1, 1), entry(2, 1), entry(3, 1));
         log.truncateSuffix(2);
         log.append(entry(2, 2));
         log.append(entry(3, 2));
-        assertEquals(read.subList(0, 1), log.stillHeld(read, 3));
-        assertEquals(List.of(), log.stillHeld(read, 0));
+        assertEquals(read.subList(0, 1), log.unchangedPrefix(read, 3));
+        assertEquals(List.of(), log.unchangedPrefix(read, 0));
     }
 
     @Test
-    void writtenIsNotSynced() {
+    void persistedEntriesDoNotCountAsSyncedUntilTheSync() {
         RaftLog log = log(1, 1);
         log.writing(1, 0);
         log.persisted(1);
@@ -76,7 +76,7 @@ class RaftLogTest {
     }
 
     @Test
-    void whereSyncsNeverComeWhatWaitsForThemStaysBounded() {
+    void listOfUnsyncedWritesStaysBoundedWithoutSyncs() {
         RaftLog log = new RaftLog(LogPosition.START, 1);
         for (int i = 1; i <= 1000; i++) {
             log.append(entry(i, 1));
@@ -90,7 +90,7 @@ class RaftLogTest {
     }
 
     @Test
-    void entriesThatOnlyMemoryHoldsAreNotEvicted() {
+    void unpersistedEntriesAreNotEvictedFromTheCache() {
         RaftLog log = new RaftLog(LogPosition.START, 1);
         for (int i = 1; i <= 100; i++) {
             log.append(entry(i, 1));
@@ -106,7 +106,7 @@ class RaftLogTest {
     }
 
     @Test
-    void ofEntriesThatNobodyWaitsForAFewStayInMemory() {
+    void cacheKeepsOnlyAFewEntriesThatAreNoLongerNeeded() {
         RaftLog log = new RaftLog(LogPosition.START, 64 << 20);
         for (int i = 1; i <= 8; i++) {
             log.append(new LogEntry(i, 1, new byte[1 << 20]));
@@ -119,7 +119,7 @@ class RaftLogTest {
         assertEquals(6, log.cachedFrom());
         log.evict(8);
         assertTrue(log.cachedBytes() <= 1 << 20);
-        assertEquals(log.cachedBytesAnew(), log.cachedBytes());
+        assertEquals(log.recomputeCachedBytes(), log.cachedBytes());
     }
 
     @Test
@@ -130,7 +130,7 @@ class RaftLogTest {
     }
 
     @Test
-    void truncationAtTheBaseIsABrokenInvariant() {
+    void truncationAtTheBaseThrowsAssertionError() {
         RaftLog log = new RaftLog(new LogPosition(5, 2), 1 << 20);
         assertThrows(AssertionError.class, () -> log.truncateSuffix(5));
     }
@@ -148,7 +148,7 @@ class RaftLogTest {
             int steps = 0;
             while (!follower.contains(previous)) {
                 LogPosition hint = follower.conflictHint(previous);
-                long agreed = leader.agreementAtMost(hint);
+                long agreed = leader.lastPossibleMatch(hint);
                 assertTrue(agreed < previous.index(), "no progress from " + previous + " with hint " + hint);
                 previous = new LogPosition(agreed, leader.termAt(agreed));
                 assertTrue(++steps <= 41);

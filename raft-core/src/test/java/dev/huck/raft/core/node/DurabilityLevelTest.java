@@ -6,8 +6,8 @@ import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogStore;
-import dev.huck.raft.core.storage.NodeFile;
-import dev.huck.raft.core.testing.NodeWorld;
+import dev.huck.raft.core.platform.storage.NodeFile;
+import dev.huck.raft.core.testing.NodeTestEnvironment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -21,9 +21,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(60)
 class DurabilityLevelTest {
     private final List<LogStore> opened = new ArrayList<>();
-    private final NodeWorld world = new NodeWorld(this::withWhatTheLastOneHeld);
+    private final NodeTestEnvironment world = new NodeTestEnvironment(this::copyPreviousLog);
 
-    private LogStore withWhatTheLastOneHeld(LogStore fresh) {
+    private LogStore copyPreviousLog(LogStore fresh) {
         try {
             if (!opened.isEmpty()) {
                 List<LogEntry> entries = new ArrayList<>();
@@ -39,11 +39,11 @@ class DurabilityLevelTest {
 
     @ParameterizedTest
     @EnumSource
-    void whoFoundsTheClusterChoosesAndWhoIsStartedWithAnotherLevelFollows(Durability option) throws Exception {
+    void restartedNodeKeepsDurabilityChosenByClusterFounder(Durability option) throws Exception {
         world.open(Options.builder().durability(Durability.MEDIUM)).close();
         RaftNode again = world.open(Options.builder().durability(option));
         // The log would adopt another level at a configuration change, because the configuration contains the level.
-        NodeWorld.changed(again, "127.0.0.1:3");
+        NodeTestEnvironment.changeAddress(again, "127.0.0.1:3");
         assertEquals(Durability.MEDIUM, again.raft().configuration().settings().durability());
         again.close();
         try (NodeFile file = NodeFile.open(world.disk)) {

@@ -14,7 +14,7 @@ class RaftEngineTest {
     Path folder;
 
     @Test
-    void directoryOfANodeIsItsOwnThoughAPartIsLost() throws IOException {
+    void engineRecognizesItsDirectoryEvenIfFilesAreMissing() throws IOException {
         RaftEngine engine = new RaftEngine();
         assertFalse(engine.existsIn(folder.resolve("missing")));
         assertFalse(engine.existsIn(folder));

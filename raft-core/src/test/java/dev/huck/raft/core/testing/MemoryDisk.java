@@ -1,6 +1,6 @@
 package dev.huck.raft.core.testing;
 
-import dev.huck.raft.core.env.Disk;
+import dev.huck.raft.core.platform.env.Disk;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;

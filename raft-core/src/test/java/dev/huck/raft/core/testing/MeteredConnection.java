@@ -5,27 +5,27 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 /** A fake client connection that discards its replies, and measures the bytes written but not yet flushed. */
 public class MeteredConnection extends TestConnection {
     /** Counts the unflushed bytes of all connections that share this meter. */
-    public static final class Meter {
+    public static final class UnflushedBytesMeter {
         private long waiting;
         /** The highest number of unflushed bytes at any time. */
-        public long most;
+        public long peakBytes;
 
         private void add(long bytes) {
             waiting += bytes;
-            most = Math.max(most, waiting);
+            peakBytes = Math.max(peakBytes, waiting);
         }
     }
 
-    private static final class Sink extends TextSink {
-        private final Meter meter;
+    private static final class MeteredSink extends TextReplySink {
+        private final UnflushedBytesMeter meter;
         private long waiting;
 
-        Sink(Meter meter) {
+        MeteredSink(UnflushedBytesMeter meter) {
             super(false);
             this.meter = meter;
         }
 
-        private void look() {
+        private void updateMeter() {
             meter.add(text.length() - waiting);
             waiting = text.length();
         }
@@ -33,24 +33,24 @@ public class MeteredConnection extends TestConnection {
         @Override
         public void bulk(byte[] bytes, int offset, int length) {
             super.bulk(bytes, offset, length);
-            look();
+            updateMeter();
         }
 
         @Override
         public void rewind(int mark) {
             assertTrue(mark <= text.length(), "rewound to before bytes that were already flushed");
             super.rewind(mark);
-            look();
+            updateMeter();
         }
     }
 
-    private final Sink sink;
+    private final MeteredSink sink;
 
-    public MeteredConnection(Meter meter) {
-        this(new Sink(meter));
+    public MeteredConnection(UnflushedBytesMeter meter) {
+        this(new MeteredSink(meter));
     }
 
-    private MeteredConnection(Sink sink) {
+    private MeteredConnection(MeteredSink sink) {
         super(sink);
         this.sink = sink;
     }
@@ -59,6 +59,6 @@ public class MeteredConnection extends TestConnection {
     public void flush() {
         flushes++;
         sink.text.setLength(0);
-        sink.look();
+        sink.updateMeter();
     }
 }

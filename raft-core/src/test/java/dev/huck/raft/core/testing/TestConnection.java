@@ -6,7 +6,7 @@ import java.util.concurrent.Executor;
 
 /** A fake client connection that records the replies that it was sent. */
 public class TestConnection implements ClientConnection {
-    private final TextSink sink;
+    private final TextReplySink sink;
     private final StringBuilder received = new StringBuilder();
     public boolean reading = true;
     /** Whether the client reads its replies. */
@@ -15,16 +15,16 @@ public class TestConnection implements ClientConnection {
     public boolean closed;
     public int flushes;
     /** A task that runs once, during the next flush. */
-    public Runnable meanwhile = () -> {};
+    public Runnable duringFlush = () -> {};
 
     /** Runs the tasks that are due once the replies have left the process. */
     public Executor sending = Runnable::run;
 
     public TestConnection(boolean resp3) {
-        this(new TextSink(resp3));
+        this(new TextReplySink(resp3));
     }
 
-    public TestConnection(TextSink sink) {
+    public TestConnection(TextReplySink sink) {
         this.sink = sink;
     }
 
@@ -53,8 +53,8 @@ public class TestConnection implements ClientConnection {
     @Override
     public void flush() {
         flushes++;
-        Runnable once = meanwhile;
-        meanwhile = () -> {};
+        Runnable once = duringFlush;
+        duringFlush = () -> {};
         once.run();
         if (closed) {
             return; // A closed connection sends nothing more; only replies flushed earlier have been sent.

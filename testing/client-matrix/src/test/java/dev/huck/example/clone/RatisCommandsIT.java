@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
+import dev.huck.matrix.ClusterVariant;
 import dev.huck.matrix.RatisNodes;
-import dev.huck.matrix.Variant;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Result;
 import java.io.BufferedInputStream;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 @EnabledIf(value = "isChosen", disabledReason = "runs with -Dhuck.matrix=ratis")
-class RatisCommandsIT extends CommandsTest {
+class RatisCommandsIT extends BasicCommandsTest {
     private static final int TESTS_BEFORE_THE_KILL = 30;
 
     @TempDir
@@ -41,19 +41,19 @@ class RatisCommandsIT extends CommandsTest {
     private static ClusterProcesses cluster;
     private static Socket socket;
     private static InputStream in;
-    private static NodeProcess asked;
-    private static int begun;
+    private static NodeProcess connectedNode;
+    private static int startedTests;
 
     static boolean isChosen() {
-        return Variant.RATIS.isChosen();
+        return ClusterVariant.RATIS.isChosen();
     }
 
     @BeforeAll
     static void start() throws Exception {
         cluster = RatisNodes.cluster(folder);
-        asked = cluster.others(cluster.grow(3).awaitLeader()).get(0);
-        assertEquals("ratis", asked.stats().get("engine"));
-        socket = new Socket(asked.host(), asked.port());
+        connectedNode = cluster.others(cluster.grow(3).awaitLeader()).get(0);
+        assertEquals("ratis", connectedNode.stats().get("engine"));
+        socket = new Socket(connectedNode.host(), connectedNode.port());
         socket.setSoTimeout(30_000);
         in = new BufferedInputStream(socket.getInputStream());
     }
@@ -64,28 +64,30 @@ class RatisCommandsIT extends CommandsTest {
         cluster.close();
         if (socket != null) {
             socket.close();
-            assertEquals(begun > TESTS_BEFORE_THE_KILL ? 2 : 3, alive);
+            assertEquals(startedTests > TESTS_BEFORE_THE_KILL ? 2 : 3, alive);
         }
     }
 
     @Override
-    Commands open() throws Exception {
-        if (begun++ == TESTS_BEFORE_THE_KILL) {
-            if (cluster.awaitLeader() == asked) {
+    CommandSender open() throws Exception {
+        if (startedTests++ == TESTS_BEFORE_THE_KILL) {
+            if (cluster.awaitLeader() == connectedNode) {
                 assertEquals(
                         "OK",
-                        asked.ask(
-                                "RAFT", "TRANSFER", cluster.others(asked).get(0).address()));
+                        connectedNode.ask(
+                                "RAFT",
+                                "TRANSFER",
+                                cluster.others(connectedNode).get(0).address()));
             }
             cluster.awaitLeader().kill();
         }
-        Commands commands = (name, arguments) -> ask(Command.of(name, arguments));
+        CommandSender commands = (name, arguments) -> ask(Command.of(name, arguments));
         assertEquals(new Result.Simple("OK"), commands.send("FLUSHALL"));
         return commands;
     }
 
     /**
-     * Sends a command without {@link dev.huck.harness.Wire}, which handles only text and can't tell a simple string
+     * Sends a command without {@link dev.huck.harness.RespTestClient}, which handles only text and can't tell a simple string
      * from a bulk string.
      */
     private static Result ask(Command command) {

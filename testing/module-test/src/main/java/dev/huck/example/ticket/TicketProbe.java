@@ -10,7 +10,7 @@ import java.time.Duration;
 
 /** Opens a node of the ticket server, requests one ticket through the in-process client, prints it, and stops. */
 public final class TicketProbe {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private TicketProbe() {}
 
@@ -34,7 +34,7 @@ public final class TicketProbe {
     }
 
     private static long draw(Client client) throws InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             Result answer = client.send("ticket").toCompletableFuture().join();
             // Before its first election the node has no leader and refuses the command, so a retry is safe.

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.harness.Outcome;
+import dev.huck.harness.ProgramResult;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -36,37 +36,37 @@ class ModulePathIT {
 
     @ParameterizedTest
     @ValueSource(ints = {17, 25})
-    void jarsOnTheModulePathAreEnough(int release) throws Exception {
-        Outcome run = run(release, modulePath(jar -> true));
+    void applicationRunsWithJarsOnModulePath(int release) throws Exception {
+        ProgramResult run = run(release, modulePath(jar -> true));
         assertEquals("ticket 1\n", run.out(), run.err());
         assertEquals(0, run.code());
-        assertNoComplaint(run);
+        assertNoWarnings(run);
     }
 
     @ParameterizedTest
     @ValueSource(ints = {17, 25})
-    void jarsOnTheClassPathAreEnough(int release) throws Exception {
-        Outcome run = run(release, classPath());
+    void applicationRunsWithJarsOnClassPath(int release) throws Exception {
+        ProgramResult run = run(release, classPath());
         assertEquals("ticket 1\n", run.out(), run.err());
         assertEquals(0, run.code());
-        assertNoComplaint(run);
+        assertNoWarnings(run);
     }
 
     /** Without flags, JDK 25 warns about native access and continues. */
     @ParameterizedTest
     @ValueSource(ints = {17, 25})
-    void noFlagOfTheJvmIsNeeded(int release) throws Exception {
-        Outcome modules = start(release, List.of(), modulePath(jar -> true));
+    void applicationRunsWithoutJvmFlags(int release) throws Exception {
+        ProgramResult modules = start(release, List.of(), modulePath(jar -> true));
         assertEquals("ticket 1\n", modules.out(), modules.err());
         assertEquals(0, modules.code());
-        Outcome classes = start(release, List.of(), classPath());
+        ProgramResult classes = start(release, List.of(), classPath());
         assertEquals("ticket 2\n", classes.out(), classes.err());
         assertEquals(0, classes.code());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {17, 25})
-    void ticketsOutliveTheProcess(int release) throws Exception {
+    void ticketCounterSurvivesRestart(int release) throws Exception {
         assertEquals("ticket 1\n", run(release, modulePath(jar -> true)).out());
         assertEquals("ticket 2\n", run(release, classPath()).out());
         assertEquals("ticket 3\n", run(release, modulePath(jar -> true)).out());
@@ -74,21 +74,21 @@ class ModulePathIT {
 
     @ParameterizedTest
     @ValueSource(ints = {17, 25})
-    void storeInMemoryIsUsedOnlyWhenNamed(int release) throws Exception {
+    void memoryLogStoreIsUsedOnlyWhenNamed(int release) throws Exception {
         List<String> withoutDurable = modulePath(jar -> !jar.startsWith("log-"));
-        Outcome unnamed = run(release, withoutDurable);
+        ProgramResult unnamed = run(release, withoutDurable);
         assertNotEquals(0, unnamed.code());
         assertTrue(unnamed.err().contains("memory"), unnamed.err());
         assertEquals("", unnamed.out());
 
-        Outcome named = run(release, withoutDurable, "memory");
+        ProgramResult named = run(release, withoutDurable, "memory");
         assertEquals("ticket 1\n", named.out(), named.err());
     }
 
     @ParameterizedTest
     @ValueSource(ints = {17, 25})
-    void storeThatIsNotThereIsRefusedWithThoseThatAre(int release) throws Exception {
-        Outcome run = run(release, modulePath(jar -> true), "bolt");
+    void errorForUnknownLogStoreListsAvailableStores(int release) throws Exception {
+        ProgramResult run = run(release, modulePath(jar -> true), "bolt");
         assertEquals(1, run.code(), run.err());
         assertTrue(
                 run.err().contains("bolt")
@@ -100,54 +100,55 @@ class ModulePathIT {
     /** Chronicle needs JVM flags only when it is the selected log store, and the error names the missing flags. */
     @ParameterizedTest
     @ValueSource(ints = {17, 25})
-    void logOnChronicleIsUsedWhenNamedAndGivenItsFlags(int release) throws Exception {
-        Outcome refused = start(release, List.of(), modulePath(jar -> true), "chronicle");
+    void chronicleLogStoreRunsWhenNamedAndGivenItsFlags(int release) throws Exception {
+        ProgramResult refused = start(release, List.of(), modulePath(jar -> true), "chronicle");
         assertEquals(1, refused.code(), refused.err());
         assertTrue(refused.err().contains("--add-opens java.base/java.lang.reflect=chronicle.core"), refused.err());
         assertTrue(refused.err().contains("--add-exports java.base/sun.nio.ch=chronicle.core"), refused.err());
 
         List<String> withoutLmdb = modulePath(jar -> !jar.matches("(log-lmdb|lmdbjava|jnr|jffi|asm).*"));
-        Outcome modules = start(release, chronicle(release, "chronicle.core", withoutLmdb), withoutLmdb, "chronicle");
+        ProgramResult modules =
+                start(release, chronicle(release, "chronicle.core", withoutLmdb), withoutLmdb, "chronicle");
         assertEquals("ticket 1\n", modules.out(), modules.err());
-        assertNoComplaint(modules);
+        assertNoWarnings(modules);
         List<String> withLmdb = modulePath(jar -> true);
-        Outcome both = start(release, chronicle(release, "chronicle.core", withLmdb), withLmdb);
+        ProgramResult both = start(release, chronicle(release, "chronicle.core", withLmdb), withLmdb);
         assertEquals("ticket 2\n", both.out(), both.err());
-        assertNoComplaint(both);
-        Outcome classes = start(release, chronicle(release, "ALL-UNNAMED", classPath()), classPath());
+        assertNoWarnings(both);
+        ProgramResult classes = start(release, chronicle(release, "ALL-UNNAMED", classPath()), classPath());
         assertEquals("ticket 3\n", classes.out(), classes.err());
-        assertNoComplaint(classes);
+        assertNoWarnings(classes);
     }
 
     /** An application that names no engine, log store or transport keeps its defaults when more providers appear. */
     @Test
-    void oneMoreEngineLogStoreAndTransportOnThePathChangeNothing() throws Exception {
-        Outcome before = run(17, classPath());
+    void extraProvidersOnThePathDoNotChangeTheDefaults() throws Exception {
+        ProgramResult before = run(17, classPath());
         assertEquals("ticket 1\n", before.out(), before.err());
         Path more = folder.resolve("more");
         Path services = Files.createDirectories(more.resolve("META-INF/services"));
-        for (Map.Entry<Class<?>, Class<?>> provider : Strangers.PROVIDERS.entrySet()) {
+        for (Map.Entry<Class<?>, Class<?>> provider : UnselectedProviders.PROVIDERS.entrySet()) {
             Files.writeString(
                     services.resolve(provider.getKey().getName()),
                     provider.getValue().getName());
         }
-        URI classes = Strangers.class
+        URI classes = UnselectedProviders.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
                 .toURI();
         String path = String.join(
                 File.pathSeparator, more.toString(), Path.of(classes).toString(), jars(jar -> true));
-        Outcome there = run(17, List.of("-cp", path, MAIN));
+        ProgramResult there = run(17, List.of("-cp", path, MAIN));
         assertEquals("ticket 2\n", there.out(), there.err());
         folder = Files.createDirectory(folder.resolve("new"));
-        Outcome fresh = run(17, List.of("-cp", path, MAIN));
+        ProgramResult fresh = run(17, List.of("-cp", path, MAIN));
         assertEquals("ticket 1\n", fresh.out(), fresh.err());
     }
 
-    private static List<String> chronicle(int release, String module, List<String> how) {
+    private static List<String> chronicle(int release, String module, List<String> launchArguments) {
         List<String> flags = new ArrayList<>(List.of(
-                "--enable-native-access=" + (module.equals("ALL-UNNAMED") ? module : natives(how)),
+                "--enable-native-access=" + (module.equals("ALL-UNNAMED") ? module : natives(launchArguments)),
                 "--add-opens=java.base/java.lang.reflect=" + module,
                 "--add-exports=java.base/sun.nio.ch=" + module,
                 "--add-exports=java.base/jdk.internal.ref=" + module));
@@ -157,13 +158,14 @@ class ModulePathIT {
         return flags;
     }
 
-    private Outcome run(int release, List<String> how, String... backend) throws Exception {
-        String natives = how.contains("-cp") ? "ALL-UNNAMED" : natives(how);
-        return start(release, List.of("--enable-native-access=" + natives), how, backend);
+    private ProgramResult run(int release, List<String> launchArguments, String... backend) throws Exception {
+        String natives = launchArguments.contains("-cp") ? "ALL-UNNAMED" : natives(launchArguments);
+        return start(release, List.of("--enable-native-access=" + natives), launchArguments, backend);
     }
 
-    private Outcome start(int release, List<String> flags, List<String> how, String... backend) throws Exception {
-        Path java = Jdks.java(release).orElse(null);
+    private ProgramResult start(int release, List<String> flags, List<String> launchArguments, String... backend)
+            throws Exception {
+        Path java = InstalledJdks.java(release).orElse(null);
         if (java == null) {
             System.out.println(
                     "SKIPPED ModulePathIT on JDK " + release + ": none is found; set JAVA" + release + "_HOME");
@@ -172,15 +174,15 @@ class ModulePathIT {
         List<String> command = new ArrayList<>();
         command.add(java.toString());
         command.addAll(flags);
-        command.addAll(how);
+        command.addAll(launchArguments);
         command.add(folder.resolve("data").toString());
         command.addAll(List.of(backend));
-        return Outcome.of(folder, command);
+        return ProgramResult.of(folder, command);
     }
 
     /** Returns the modules that need native access. The JVM warns if a named module is absent. */
-    private static String natives(List<String> how) {
-        return how.stream().anyMatch(part -> part.contains("log-lmdb"))
+    private static String natives(List<String> launchArguments) {
+        return launchArguments.stream().anyMatch(part -> part.contains("log-lmdb"))
                 ? "org.jnrproject.jffi,io.netty.common"
                 : "io.netty.common";
     }
@@ -189,7 +191,7 @@ class ModulePathIT {
      * Asserts that standard error has no warnings, such as the JVM's about reflection, native access or Unsafe.
      * Messages about a missing SLF4J logger are allowed.
      */
-    private static void assertNoComplaint(Outcome run) {
+    private static void assertNoWarnings(ProgramResult run) {
         List<String> complaints =
                 run.err().lines().filter(line -> !line.contains("SLF4J")).toList();
         assertEquals(List.of(), complaints);

@@ -149,7 +149,7 @@ class OwnProjectIT {
     }
 
     @Test
-    void projectOfTheReadmeIsBuiltAndRunsOnBothPaths() throws Exception {
+    void readmeProjectBuildsAndRunsOnClassPathAndModulePath() throws Exception {
         Path project = Files.createDirectory(folder.resolve("my tickets"));
         Files.writeString(project.resolve("pom.xml"), block("xml"));
         Path sources = Files.createDirectories(project.resolve("src/main/java/dev/huck/example/tickets"));
@@ -157,7 +157,7 @@ class OwnProjectIT {
         maven(project, "package", "dependency:copy-dependencies");
         int next = 1;
         for (int release : new int[] {17, 25}) {
-            Path java = Jdks.java(release).orElse(null);
+            Path java = InstalledJdks.java(release).orElse(null);
             if (java == null) {
                 System.out.println(
                         "SKIPPED OwnProjectIT on JDK " + release + ": none is found; set JAVA" + release + "_HOME");
@@ -178,7 +178,7 @@ class OwnProjectIT {
     }
 
     @Test
-    void springBootApplicationHasANode() throws Exception {
+    void springBootApplicationEmbedsNode() throws Exception {
         Path project = Files.createDirectory(folder.resolve("spring"));
         Files.writeString(
                 project.resolve("pom.xml"),

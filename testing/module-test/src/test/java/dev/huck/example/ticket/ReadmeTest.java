@@ -18,7 +18,7 @@ class ReadmeTest {
             PROJECT.resolve("examples/ticket/src/main/java/dev/huck/example/tickets/Tickets.java");
 
     @Test
-    void ticketServerOfTheReadmeIsTheOneThatIsCompiled() throws IOException {
+    void readmeTicketServerMatchesCompiledSource() throws IOException {
         String readme = Files.readString(README);
         int start = readme.indexOf("```java\n");
         int end = readme.indexOf("```", start + 1);
@@ -27,7 +27,7 @@ class ReadmeTest {
     }
 
     @Test
-    void pomOfTheReadmeAsksForWhatIsInstalled() throws IOException {
+    void readmePomUsesVersionAndArtifactsOfTheBom() throws IOException {
         String readme = Files.readString(README);
         int start = readme.indexOf("```xml\n");
         String pom = readme.substring(start, readme.indexOf("```", start + 1));
@@ -43,7 +43,7 @@ class ReadmeTest {
     }
 
     @Test
-    void readmeIsShortEnoughToBeRead() throws IOException {
+    void readmeStaysWithinWordLimit() throws IOException {
         String prose = Files.readString(README).replaceAll("(?s)```.*?```", " ");
         long words = Pattern.compile("\\S*\\w\\S*").matcher(prose).results().count();
         assertTrue(words <= 600, words + " words outside of the examples");

@@ -1,7 +1,7 @@
 package dev.huck.system.campaign;
 
-import dev.huck.harness.Home;
-import dev.huck.raft.testkit.cli.LedgerFile;
+import dev.huck.harness.RepositoryPaths;
+import dev.huck.raft.testkit.cli.ProgressFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -49,7 +49,8 @@ public final class CampaignOptions {
     public String withPlantedBug(String flags, Path folder) throws IOException {
         return planted == null
                 ? flags
-                : flags + " " + PlantedNodes.flag(Home.root(), folder.resolve("planted"), planted);
+                : flags + " "
+                        + PlantedBugPatch.compileToJvmFlag(RepositoryPaths.root(), folder.resolve("planted"), planted);
     }
 
     /**
@@ -66,7 +67,7 @@ public final class CampaignOptions {
             ToLongFunction<R> violations,
             Function<List<R>, String> summary)
             throws Exception {
-        try (LedgerFile file = ledger == null ? null : LedgerFile.open(ledger)) {
+        try (ProgressFile file = ledger == null ? null : ProgressFile.open(ledger)) {
             List<R> done = new ArrayList<>();
             for (String line : file == null ? List.<String>of() : file.lines()) {
                 if (line.endsWith(suffix)) {
@@ -75,11 +76,11 @@ public final class CampaignOptions {
             }
             List<String> changedKeys = List.of();
             if (done.size() < cycles) {
-                CleanEnd shutdown = new CleanEnd();
+                ShutdownCleanup shutdown = new ShutdownCleanup();
                 try (shutdown;
                         CycleRunner<R> runner = open.call()) {
                     runner.start();
-                    while (done.size() < cycles && runner.isWhole()) {
+                    while (done.size() < cycles && runner.isHealthy()) {
                         int number = done.size() + 1;
                         R result = runner.run(number, new Random(seed ^ number * 0x9E3779B97F4A7C15L).nextLong());
                         done.add(result);
@@ -88,8 +89,8 @@ public final class CampaignOptions {
                         }
                         System.out.println(result);
                     }
-                    if (runner.isWhole()) {
-                        changedKeys = runner.changed();
+                    if (runner.isHealthy()) {
+                        changedKeys = runner.changedKeys();
                         changedKeys.forEach(key -> System.out.println("  changed after its cycle: " + key));
                     }
                 }

@@ -21,10 +21,10 @@ public interface CycleRunner<R> extends AutoCloseable {
     R run(int number, long seed) throws Exception;
 
     /** Whether the system under test recovered from the last fault, so that another cycle can follow. */
-    boolean isWhole();
+    boolean isHealthy();
 
     /** Returns the keys whose values have changed since the end of the cycle that wrote them. */
-    List<String> changed() throws Exception;
+    List<String> changedKeys() throws Exception;
 
     @Override
     void close() throws IOException;

@@ -24,14 +24,14 @@ enum FaultKind {
     DEMOTE("a voter is demoted to learner and promoted again"),
     KILL_DURING_REPLACE("kill -9 of the leader while a node is being replaced");
 
-    private final String about;
+    private final String description;
 
-    FaultKind(String about) {
-        this.about = about;
+    FaultKind(String description) {
+        this.description = description;
     }
 
-    String about() {
-        return about;
+    String description() {
+        return description;
     }
 
     String label() {
@@ -43,7 +43,7 @@ enum FaultKind {
     }
 
     /** Whether this fault kills the leader so that the time until the next acknowledged write is the failover time. */
-    boolean isLeadersDeath() {
+    boolean measuresFailover() {
         return this == KILL_LEADER || this == KILL_MINORITY;
     }
 

@@ -1,7 +1,7 @@
 package dev.huck.system.campaign;
 
-import dev.huck.harness.Home;
 import dev.huck.harness.NodeProcess;
+import dev.huck.harness.RepositoryPaths;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -50,7 +50,7 @@ final class HuckCampaign implements Callable<Integer> {
             paramLabel = "DIR",
             description = "folder for the nodes' data and for histories with violations"
                     + " (default: testing/system-tests/target/campaign/run)")
-    private Path folder = Home.root().resolve("testing/system-tests/target/campaign/run");
+    private Path folder = RepositoryPaths.root().resolve("testing/system-tests/target/campaign/run");
 
     @Option(
             names = "--engine",
@@ -81,7 +81,7 @@ final class HuckCampaign implements Callable<Integer> {
         CommandLine line = new CommandLine(new HuckCampaign());
         StringBuilder kinds = new StringBuilder("%nKinds of faults:%n");
         for (FaultKind kind : FaultKind.values()) {
-            kinds.append(String.format(Locale.ROOT, "  %-22s%s%%n", kind.label(), kind.about()));
+            kinds.append(String.format(Locale.ROOT, "  %-22s%s%%n", kind.label(), kind.description()));
         }
         line.getCommandSpec().usageMessage().footer(kinds.toString());
         return line;
@@ -90,7 +90,8 @@ final class HuckCampaign implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         if (check != null) {
-            List<String> violations = HistoryCheck.check(History.read(check)).violations();
+            List<String> violations =
+                    HistoryChecker.check(OperationHistory.read(check)).violations();
             violations.forEach(System.out::println);
             System.out.println("violations=" + violations.size());
             return violations.isEmpty() ? 0 : 1;
@@ -100,11 +101,11 @@ final class HuckCampaign implements Callable<Integer> {
                     command.commandLine(), "--backend is segment, lmdb or chronicle, not '" + backend + "'");
         }
         Set<FaultKind> kinds = kinds();
-        Network network = null;
+        PartitionableNetwork network = null;
         if (kinds.stream().anyMatch(FaultKind::isPartition)) {
-            String missing = Namespaces.missing();
+            String missing = NamespaceNetwork.unavailableReason();
             if (missing == null) {
-                network = Namespaces.open();
+                network = NamespaceNetwork.open();
             } else {
                 System.out.println("SKIPPED partitions: " + missing);
                 kinds.removeIf(FaultKind::isPartition);
@@ -113,7 +114,7 @@ final class HuckCampaign implements Callable<Integer> {
         if (kinds.isEmpty()) {
             return 0;
         }
-        return run(kinds, network == null ? Network.loopback() : network);
+        return run(kinds, network == null ? PartitionableNetwork.loopback() : network);
     }
 
     private Set<FaultKind> kinds() {
@@ -124,7 +125,7 @@ final class HuckCampaign implements Callable<Integer> {
         }
     }
 
-    private int run(Set<FaultKind> kinds, Network network) throws Exception {
+    private int run(Set<FaultKind> kinds, PartitionableNetwork network) throws Exception {
         // Ledger lines without a backend field are from runs on LMDB.
         String store = backend.equals("lmdb") ? "" : " backend=" + backend;
         String suffix = " of=" + FaultKind.labels(kinds) + " nodes=" + nodes + " campaign-seed=" + options.seed()
@@ -135,13 +136,13 @@ final class HuckCampaign implements Callable<Integer> {
                 () -> open(kinds, network),
                 CycleResult::parse,
                 CycleResult::violations,
-                done -> Summary.of(done, ELECTION_TIMEOUT));
+                done -> CampaignSummary.of(done, ELECTION_TIMEOUT));
     }
 
-    private Campaign open(Set<FaultKind> kinds, Network network) throws IOException {
-        CleanEnd.clear(folder.resolve("nodes"));
-        CleanEnd.clear(folder.resolve("planted"));
-        String jvm = options.withPlantedBug(NodeProcess.QUICK_JVM, folder);
-        return new Campaign(options.seed(), nodes, kinds, folder, network, engine, backend, jvm);
+    private FaultCampaign open(Set<FaultKind> kinds, PartitionableNetwork network) throws IOException {
+        ShutdownCleanup.deleteRunFolder(folder.resolve("nodes"));
+        ShutdownCleanup.deleteRunFolder(folder.resolve("planted"));
+        String jvm = options.withPlantedBug(NodeProcess.FAST_START_JVM_FLAGS, folder);
+        return new FaultCampaign(options.seed(), nodes, kinds, folder, network, engine, backend, jvm);
     }
 }

@@ -22,11 +22,11 @@ enum CrashKind {
     REOPEN(0, "a log of a million entries is opened by a process that is then killed; needs no root");
 
     private final int nodes;
-    private final String about;
+    private final String description;
 
-    CrashKind(int nodes, String about) {
+    CrashKind(int nodes, String description) {
         this.nodes = nodes;
-        this.about = about;
+        this.description = description;
     }
 
     /** Returns the default number of nodes; 0 if this kind tests only a log store. */
@@ -38,8 +38,8 @@ enum CrashKind {
         return nodes > 0;
     }
 
-    String about() {
-        return about;
+    String description() {
+        return description;
     }
 
     String label() {

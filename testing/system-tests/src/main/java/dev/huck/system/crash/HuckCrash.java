@@ -1,12 +1,12 @@
 package dev.huck.system.crash;
 
-import dev.huck.harness.Home;
 import dev.huck.harness.NodeProcess;
-import dev.huck.harness.Programs;
+import dev.huck.harness.RepositoryPaths;
+import dev.huck.harness.RequiredPrograms;
 import dev.huck.raft.api.Durability;
 import dev.huck.system.campaign.CampaignOptions;
-import dev.huck.system.campaign.CleanEnd;
 import dev.huck.system.campaign.CycleRunner;
+import dev.huck.system.campaign.ShutdownCleanup;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,14 +72,14 @@ final class HuckCrash implements Callable<Integer> {
             paramLabel = "S",
             description = "timeout for a start, an election or a repair, in seconds (default: 60); raise it on a"
                     + " busy machine")
-    private int patience = 60;
+    private int timeoutSeconds = 60;
 
     @Option(
             names = "--dir",
             paramLabel = "DIR",
             description = "folder for the disk images and for histories with violations"
                     + " (default: testing/system-tests/target/campaign/crash)")
-    private Path folder = Home.root().resolve("testing/system-tests/target/campaign/crash");
+    private Path folder = RepositoryPaths.root().resolve("testing/system-tests/target/campaign/crash");
 
     @Mixin
     private final CampaignOptions options = new CampaignOptions();
@@ -106,7 +106,7 @@ final class HuckCrash implements Callable<Integer> {
         CommandLine line = new CommandLine(new HuckCrash()).setCaseInsensitiveEnumValuesAllowed(true);
         StringBuilder kinds = new StringBuilder("%nCampaigns:%n");
         for (CrashKind kind : CrashKind.values()) {
-            kinds.append(String.format(Locale.ROOT, "  %-18s%s%%n", kind.label(), kind.about()));
+            kinds.append(String.format(Locale.ROOT, "  %-18s%s%%n", kind.label(), kind.description()));
         }
         line.getCommandSpec().usageMessage().footer(kinds.toString());
         return line;
@@ -120,8 +120,8 @@ final class HuckCrash implements Callable<Integer> {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(command.commandLine(), e.getMessage());
         }
-        System.setProperty("huck.patience.seconds", "" + patience);
-        String missing = missing(kinds);
+        System.setProperty("huck.patience.seconds", "" + timeoutSeconds);
+        String missing = unavailableReason(kinds);
         if (missing != null) {
             System.out.println("SKIPPED " + campaign + ": " + missing);
             return 0;
@@ -130,7 +130,7 @@ final class HuckCrash implements Callable<Integer> {
     }
 
     /** Returns why this machine cannot run the given campaigns; null if it can. */
-    private static String missing(List<CrashKind> kinds) {
+    private static String unavailableReason(List<CrashKind> kinds) {
         if (!kinds.get(0).hasNodes()) {
             return null;
         }
@@ -142,7 +142,7 @@ final class HuckCrash implements Callable<Integer> {
             programs.add("strace");
         }
         for (String program : programs) {
-            if (!Programs.exists(program)) {
+            if (!RequiredPrograms.exists(program)) {
                 return program + " is not on the path";
             }
         }
@@ -165,9 +165,9 @@ final class HuckCrash implements Callable<Integer> {
                     clear(clustered);
                     return clustered ? cluster(kinds, size, millis) : store(kinds.get(0));
                 },
-                Figures::parse,
-                cycle -> cycle.get(Figures.VIOLATIONS),
-                done -> Figures.summary(done) + suffix);
+                CycleMetrics::parse,
+                cycle -> cycle.get(CycleMetrics.VIOLATIONS),
+                done -> CycleMetrics.summary(done) + suffix);
     }
 
     /**
@@ -176,18 +176,19 @@ final class HuckCrash implements Callable<Integer> {
      */
     private void clear(boolean needsDisks) throws IOException {
         Files.createDirectories(folder);
-        if (needsDisks && missing(List.of(CrashKind.POWER_ALL)) == null) {
-            LeftDisks.sweep();
+        if (needsDisks && unavailableReason(List.of(CrashKind.POWER_ALL)) == null) {
+            OrphanedDisks.unmountAll();
         }
-        CleanEnd.clear(folder.resolve("nodes"));
-        CleanEnd.clear(folder.resolve("store"));
-        CleanEnd.clear(folder.resolve("planted"));
+        ShutdownCleanup.deleteRunFolder(folder.resolve("nodes"));
+        ShutdownCleanup.deleteRunFolder(folder.resolve("store"));
+        ShutdownCleanup.deleteRunFolder(folder.resolve("planted"));
         deleteImages();
     }
 
-    private CycleRunner<Figures> cluster(List<CrashKind> kinds, int size, int millis) throws Exception {
-        String jvm = options.withPlantedBug(NodeProcess.QUICK_JVM + " " + String.join(" ", smallSegments()), folder);
-        CrashCluster cluster = new CrashCluster(
+    private CycleRunner<CycleMetrics> cluster(List<CrashKind> kinds, int size, int millis) throws Exception {
+        String jvm = options.withPlantedBug(
+                NodeProcess.FAST_START_JVM_FLAGS + " " + String.join(" ", smallSegments()), folder);
+        PowerFailureCluster cluster = new PowerFailureCluster(
                 folder.toAbsolutePath(),
                 jvm,
                 List.of(
@@ -211,7 +212,7 @@ final class HuckCrash implements Callable<Integer> {
                         "64kb",
                         "--log-tail",
                         "16kb"));
-        return new ClusterRun(kinds, durability, size, millis, folder, cluster);
+        return new ClusterCrashRunner(kinds, durability, size, millis, folder, cluster);
     }
 
     private static List<String> smallSegments() {
@@ -220,23 +221,23 @@ final class HuckCrash implements Callable<Integer> {
                 .toList();
     }
 
-    private CycleRunner<Figures> store(CrashKind kind) throws Exception {
+    private CycleRunner<CycleMetrics> store(CrashKind kind) throws Exception {
         Path log = folder.resolve("store");
         Files.createDirectories(log);
-        List<String> flags = StoreProcess.quick(folder, name(backend));
+        List<String> flags = LogStoreProcesses.fastStartFlags(folder, name(backend));
         if (kind == CrashKind.REOPEN) {
-            return new StoreReopens(name(backend), durability, log, flags);
+            return new LogStoreReopenRunner(name(backend), durability, log, flags);
         }
         SEGMENT_PROPERTIES.forEach(property -> System.setProperty(property, "" + SEGMENT_BYTES));
         flags.addAll(smallSegments());
-        return new StoreKills(name(backend), durability, log, flags);
+        return new LogStoreKillRunner(name(backend), durability, log, flags);
     }
 
     private void deleteImages() throws IOException {
         try (var files = Files.newDirectoryStream(folder, "huck-crash-*")) {
             for (Path file : files) {
-                if (LeftDisks.isLeft(file)) {
-                    CleanEnd.clear(file);
+                if (OrphanedDisks.isOrphaned(file)) {
+                    ShutdownCleanup.deleteRunFolder(file);
                 }
             }
         }

@@ -3,12 +3,12 @@ package dev.huck.system.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.harness.Checks;
+import dev.huck.harness.BackgroundKeyWriter;
 import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.KeyAssertions;
 import dev.huck.harness.NodeProcess;
-import dev.huck.harness.Size;
-import dev.huck.harness.Wire;
-import dev.huck.harness.Writer;
+import dev.huck.harness.RespTestClient;
+import dev.huck.harness.TestScale;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,7 +30,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 class FailoverIT {
     private static final int BATCH = 200;
     /** Only a few cycles: {@code bin/huck-campaign} runs many more, on five nodes and with other faults. */
-    private static final int CYCLES = Size.of("huck.it.cycles", 2, 11);
+    private static final int CYCLES = TestScale.of("huck.it.cycles", 2, 11);
 
     /**
      * Failover times are always printed, but are meaningful only on an idle machine; there,
@@ -38,38 +38,38 @@ class FailoverIT {
      */
     private static final boolean IS_TIMED = Boolean.getBoolean("huck.it.timed");
 
-    private static final int KEYS = Size.of("huck.it.keys", 1_000, 10_000);
+    private static final int KEYS = TestScale.of("huck.it.keys", 1_000, 10_000);
     /**
      * The seed of the random delays. Processes are not deterministic, but the same delays make the same failure more
      * likely.
      */
     private static final long SEED = Long.getLong("huck.it.seed", 1);
 
-    private static final int MOST_WAIT_MILLIS = 500;
-    private static final long MEDIAN_MILLIS = 1_500;
-    private static final long WORST_MILLIS = 4_000;
+    private static final int MAX_KILL_DELAY_MILLIS = 500;
+    private static final long MAX_MEDIAN_FAILOVER_MILLIS = 1_500;
+    private static final long MAX_FAILOVER_MILLIS = 4_000;
     /**
      * Less than the election timeout after the last heartbeat, so a faster leader change must have been a leadership
      * transfer.
      */
-    private static final long HAND_OVER_MILLIS = 19_000;
+    private static final long MAX_TRANSFER_MILLIS = 19_000;
 
     @TempDir
     Path folder;
 
     @Test
     @Timeout(value = 12, unit = TimeUnit.MINUTES)
-    void leaderThatIsKilledAgainAndAgainLosesNothing() throws Exception {
+    void repeatedLeaderKillsLoseNoAcknowledgedWrite() throws Exception {
         Random random = random();
         List<Long> gaps = new ArrayList<>();
         try (ClusterProcesses cluster = new ClusterProcesses(folder, "--consistency", "high").grow(3)) {
-            fillByJedis(cluster.awaitLeader(), "base:", KEYS);
-            try (Writer writer = new Writer("live:", cluster::alive)) {
+            writeKeysWithJedis(cluster.awaitLeader(), "base:", KEYS);
+            try (BackgroundKeyWriter writer = new BackgroundKeyWriter("live:", cluster::alive)) {
                 for (int cycle = 1; cycle <= CYCLES; cycle++) {
                     writer.awaitMore(20);
-                    Thread.sleep(random.nextInt(MOST_WAIT_MILLIS)); // randomizes the time of the kill
+                    Thread.sleep(random.nextInt(MAX_KILL_DELAY_MILLIS)); // randomizes the time of the kill
                     NodeProcess leader = cluster.awaitLeader();
-                    leader.note("killed in cycle " + cycle);
+                    leader.markStderr("killed in cycle " + cycle);
                     long killed = System.nanoTime();
                     leader.kill();
                     long dead = System.nanoTime(); // the dying leader cannot acknowledge a write sent after this time
@@ -79,16 +79,16 @@ class FailoverIT {
                     cluster.awaitCaughtUp();
                 }
                 writer.stop();
-                Checks.holds(cluster.awaitLeader(), "base:", KEYS);
-                Checks.holds(cluster.awaitLeader(), writer);
-                Checks.showsToRedisCli(cluster.awaitLeader(), "base:", KEYS);
+                KeyAssertions.assertHasKeys(cluster.awaitLeader(), "base:", KEYS);
+                KeyAssertions.assertHasKeys(cluster.awaitLeader(), writer);
+                KeyAssertions.assertRedisCliReadsKeys(cluster.awaitLeader(), "base:", KEYS);
             }
-            Checks.sameEverywhere(cluster);
+            KeyAssertions.assertSameDataOnAllNodes(cluster);
         }
         long median = median("the leader's kill", gaps);
         if (IS_TIMED) {
-            assertTrue(median <= MEDIAN_MILLIS, "median of " + gaps);
-            assertTrue(gaps.get(gaps.size() - 1) <= WORST_MILLIS, "worst of " + gaps);
+            assertTrue(median <= MAX_MEDIAN_FAILOVER_MILLIS, "median of " + gaps);
+            assertTrue(gaps.get(gaps.size() - 1) <= MAX_FAILOVER_MILLIS, "worst of " + gaps);
         }
     }
 
@@ -110,21 +110,21 @@ class FailoverIT {
     @ValueSource(strings = {"medium", "low"}) // the campaigns cover "high"
     @Timeout(value = 12, unit = TimeUnit.MINUTES)
     @Tag("ci")
-    void allThreeKilledAtOnceLoseNothing(String durability) throws Exception {
+    void killingAllThreeNodesAtOnceLosesNoAcknowledgedWrite(String durability) throws Exception {
         Random random = random();
         List<Long> gaps = new ArrayList<>();
         String[] options = {"--consistency", "high", "--durability", durability};
         try (ClusterProcesses cluster = new ClusterProcesses(folder, options).grow(3)) {
-            Checks.fill(cluster.awaitLeader(), "base:", KEYS);
-            try (Writer writer = new Writer("live:", cluster::nodes)) {
+            KeyAssertions.writeKeys(cluster.awaitLeader(), "base:", KEYS);
+            try (BackgroundKeyWriter writer = new BackgroundKeyWriter("live:", cluster::nodes)) {
                 for (int cycle = 1; cycle <= Math.max(1, CYCLES / 3); cycle++) {
                     writer.awaitMore(20);
-                    Thread.sleep(random.nextInt(MOST_WAIT_MILLIS)); // randomizes the time of the kill
+                    Thread.sleep(random.nextInt(MAX_KILL_DELAY_MILLIS)); // randomizes the time of the kill
                     List<NodeProcess> order = new ArrayList<>(cluster.nodes());
                     Collections.shuffle(order, random); // a node that dies last may still acknowledge writes
                     long killed = System.nanoTime();
                     for (NodeProcess node : order) {
-                        node.note("killed with all others in cycle " + cycle);
+                        node.markStderr("killed with all others in cycle " + cycle);
                         node.signal("KILL");
                     }
                     for (NodeProcess node : cluster.nodes()) {
@@ -141,51 +141,52 @@ class FailoverIT {
                     gaps.add(TimeUnit.NANOSECONDS.toMillis(back - killed));
                 }
                 writer.stop();
-                Checks.holds(cluster.awaitLeader(), "base:", KEYS);
-                Checks.holds(cluster.awaitLeader(), writer);
+                KeyAssertions.assertHasKeys(cluster.awaitLeader(), "base:", KEYS);
+                KeyAssertions.assertHasKeys(cluster.awaitLeader(), writer);
             }
-            Checks.sameEverywhere(cluster);
+            KeyAssertions.assertSameDataOnAllNodes(cluster);
         }
         median("the kill of all three at durability " + durability, gaps);
     }
 
     @Test
     @Tag("ci")
-    void nodeToldToStopHandsOverAndEndsWithZero() throws Exception {
+    void leaderTransfersLeadershipOnSigtermAndExitsWithZero() throws Exception {
         // Followers wait this long before they start an election, so an earlier new leader proves a leadership
         // transfer.
         String[] options = {"--election-timeout-min", "20s", "--election-timeout-max", "30s"};
         try (ClusterProcesses cluster = new ClusterProcesses(folder, options).grow(3);
-                Writer writer = new Writer("live:", cluster::alive)) {
+                BackgroundKeyWriter writer = new BackgroundKeyWriter("live:", cluster::alive)) {
             for (int i = 0; i < CYCLES; i++) {
                 writer.awaitMore(20);
                 NodeProcess leader = cluster.awaitLeader();
-                long told = System.nanoTime();
-                assertEquals(0, leader.terminate(), leader.complained());
+                long signalled = System.nanoTime();
+                assertEquals(0, leader.terminate(), leader.stderr());
                 long gone = System.nanoTime();
-                long millis = TimeUnit.NANOSECONDS.toMillis(writer.awaitAcknowledgedSince(gone) - told);
-                assertTrue(millis < HAND_OVER_MILLIS, "an election, and no hand-over: " + millis + " ms");
+                long millis = TimeUnit.NANOSECONDS.toMillis(writer.awaitAcknowledgedSince(gone) - signalled);
+                assertTrue(millis < MAX_TRANSFER_MILLIS, "an election, and no hand-over: " + millis + " ms");
                 leader.start();
                 cluster.awaitCaughtUp();
             }
             writer.stop();
-            Checks.holds(cluster.awaitLeader(), writer);
+            KeyAssertions.assertHasKeys(cluster.awaitLeader(), writer);
         }
     }
 
     /** Writes keys with Jedis, as an application would. */
-    private static void fillByJedis(NodeProcess leader, String prefix, int count) throws Exception {
-        try (Jedis jedis = new Jedis("127.0.0.1", leader.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
+    private static void writeKeysWithJedis(NodeProcess leader, String prefix, int count) throws Exception {
+        try (Jedis jedis = new Jedis("127.0.0.1", leader.port(), (int) ClusterProcesses.TIMEOUT.toMillis())) {
             for (int i = 0; i < count; i += BATCH) {
                 int from = i;
                 int to = Math.min(count, from + BATCH);
-                ClusterProcesses.await("the keys up to " + to, () -> isWritten(jedis, prefix, from, to) ? jedis : null);
+                ClusterProcesses.await(
+                        "the keys up to " + to, () -> tryWriteKeys(jedis, prefix, from, to) ? jedis : null);
             }
         }
     }
 
     /** Writes a range of keys; returns false if a leader change made a write fail. */
-    private static boolean isWritten(Jedis jedis, String prefix, int from, int to) {
+    private static boolean tryWriteKeys(Jedis jedis, String prefix, int from, int to) {
         List<Response<String>> replies = new ArrayList<>();
         try (Pipeline pipeline = jedis.pipelined()) {
             for (int i = from; i < to; i++) {
@@ -196,7 +197,7 @@ class FailoverIT {
             replies.forEach(reply -> assertEquals("OK", reply.get()));
             return true;
         } catch (JedisDataException e) {
-            if (Wire.isTransient(e.getMessage())) {
+            if (RespTestClient.isTransient(e.getMessage())) {
                 return false;
             }
             throw e;

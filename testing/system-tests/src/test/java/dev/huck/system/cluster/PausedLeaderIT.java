@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
-import dev.huck.harness.Size;
-import dev.huck.harness.Wire;
+import dev.huck.harness.RespTestClient;
+import dev.huck.harness.TestScale;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,53 +22,53 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("ci")
 class PausedLeaderIT {
-    private static final int PAUSE_MILLIS = Size.of("huck.it.pause", 2_000, 10_000);
-    private static final int WAITING = 20;
+    private static final int PAUSE_MILLIS = TestScale.of("huck.it.pause", 2_000, 10_000);
+    private static final int PENDING_READS = 20;
 
     @TempDir
     Path folder;
 
     @ParameterizedTest
     @ValueSource(strings = {"high", "medium"})
-    void leaderThatWasPausedAnswersNothingOld(String consistency) throws Exception {
-        List<Wire> waiting = new ArrayList<>();
+    void resumedOldLeaderServesNoStaleRead(String consistency) throws Exception {
+        List<RespTestClient> waiting = new ArrayList<>();
         try (ClusterProcesses cluster = new ClusterProcesses(folder, "--consistency", consistency).grow(3)) {
             NodeProcess old = cluster.awaitLeader();
-            assertEquals("OK", old.insist("SET", "k", "old"));
-            for (int i = 0; i < WAITING; i++) {
-                waiting.add(new Wire(old.port()));
+            assertEquals("OK", old.askWithRetry("SET", "k", "old"));
+            for (int i = 0; i < PENDING_READS; i++) {
+                waiting.add(new RespTestClient(old.port()));
                 assertEquals("old", waiting.get(i).call("GET", "k"));
             }
 
             old.pause();
             // These reads wait in the socket buffers, and are the first input that the old leader sees when it resumes.
-            for (Wire wire : waiting) {
+            for (RespTestClient wire : waiting) {
                 wire.send("GET", "k");
             }
             NodeProcess leader = cluster.awaitLeader(cluster.others(old));
-            assertEquals("OK", leader.insist("SET", "k", "new"));
+            assertEquals("OK", leader.askWithRetry("SET", "k", "new"));
             Thread.sleep(PAUSE_MILLIS);
             old.resume();
 
-            for (Wire wire : waiting) {
-                assertNotOld(wire, null);
+            for (RespTestClient wire : waiting) {
+                assertNotStale(wire, null);
             }
             for (int i = 0; i < 50; i++) {
-                try (Wire wire = new Wire(old.port())) {
-                    assertNotOld(wire, "k");
+                try (RespTestClient wire = new RespTestClient(old.port())) {
+                    assertNotStale(wire, "k");
                 }
             }
             cluster.awaitCaughtUp();
-            assertEquals("new", cluster.awaitLeader().insist("GET", "k"));
+            assertEquals("new", cluster.awaitLeader().askWithRetry("GET", "k"));
         } finally {
-            for (Wire wire : waiting) {
+            for (RespTestClient wire : waiting) {
                 wire.close();
             }
         }
     }
 
     /** Accepts the new value, an error or a closed connection, but not the old value. */
-    private static void assertNotOld(Wire wire, String key) throws IOException {
+    private static void assertNotStale(RespTestClient wire, String key) throws IOException {
         Object reply;
         try {
             if (key != null) {
@@ -80,6 +80,6 @@ class PausedLeaderIT {
         } catch (IOException e) {
             return;
         }
-        assertTrue("new".equals(reply) || reply instanceof Wire.Failure, "answered " + reply);
+        assertTrue("new".equals(reply) || reply instanceof RespTestClient.ErrorReply, "answered " + reply);
     }
 }

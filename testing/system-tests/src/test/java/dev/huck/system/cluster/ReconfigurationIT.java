@@ -3,11 +3,11 @@ package dev.huck.system.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.harness.Checks;
+import dev.huck.harness.BackgroundKeyWriter;
 import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.KeyAssertions;
 import dev.huck.harness.NodeProcess;
-import dev.huck.harness.Wire;
-import dev.huck.harness.Writer;
+import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests protocol upgrades, address changes and the replacement of members in a running cluster. */
 @Tag("long")
 class ReconfigurationIT {
-    private static final Object NEWEST = 3L;
+    private static final Object NEWEST_PROTOCOL = 3L;
 
     @TempDir
     Path folder;
@@ -42,19 +42,19 @@ class ReconfigurationIT {
     }
 
     @Test
-    void threeNodesChangeToTheNewProtocolOneByOneUnderWrites() throws Exception {
+    void rollingRestartUpgradesPeerProtocolWhileClientWrites() throws Exception {
         try (ClusterProcesses cluster = new ClusterProcesses(folder, "--protocol-max", "1").grow(3)) {
             cluster.awaitConfig("protocol", 1L);
-            try (Writer writer = new Writer("live:", cluster::nodes)) {
+            try (BackgroundKeyWriter writer = new BackgroundKeyWriter("live:", cluster::nodes)) {
                 writer.awaitAcknowledgedSince(System.nanoTime());
                 for (NodeProcess node : List.copyOf(cluster.nodes())) {
                     assertEquals(1L, config(cluster.awaitLeader(), "protocol"), "until the last node is upgraded");
-                    assertEquals(0, node.terminate(), node.complained());
-                    node.without("--protocol-max").start();
+                    assertEquals(0, node.terminate(), node.stderr());
+                    node.withoutOption("--protocol-max").start();
                     cluster.awaitCaughtUp();
                     writer.awaitAcknowledgedSince(System.nanoTime());
                 }
-                cluster.awaitConfig("protocol", NEWEST);
+                cluster.awaitConfig("protocol", NEWEST_PROTOCOL);
                 // The new protocol is really in use: only it reports each member's applied index.
                 ClusterProcesses.await("every member's applied index", () -> {
                     List<?> members = (List<?>) config(cluster.awaitLeader(), "members");
@@ -67,21 +67,21 @@ class ReconfigurationIT {
                     return members;
                 });
                 writer.stop();
-                Checks.holds(cluster.awaitLeader(), writer);
+                KeyAssertions.assertHasKeys(cluster.awaitLeader(), writer);
             }
         }
     }
 
     @Test
-    void everyNodeMovesToAnotherAddressTheLeaderToo() throws Exception {
+    void everyNodeIncludingTheLeaderCanMoveToANewAddress() throws Exception {
         try (ClusterProcesses cluster = new ClusterProcesses(folder).grow(3)) {
-            Checks.fill(cluster.awaitLeader(), "base:", 100);
+            KeyAssertions.writeKeys(cluster.awaitLeader(), "base:", 100);
             for (int i = 0; i < 3; i++) {
                 NodeProcess node =
                         i == 0 ? cluster.awaitLeader() : cluster.nodes().get(0);
                 cluster.nodes().remove(node);
                 node.kill(); // The node moves to a new port, and nothing listens at its old address.
-                NodeProcess moved = node.elsewhere(Ports.free());
+                NodeProcess moved = node.movedToPort(Ports.free());
                 moved.start();
                 cluster.nodes().add(moved);
                 ClusterProcesses.await("the new address in the configuration", () -> {
@@ -93,19 +93,20 @@ class ReconfigurationIT {
                 cluster.awaitCaughtUp();
             }
             cluster.awaitVoters(3);
-            Checks.holds(cluster.awaitLeader(), "base:", 100);
+            KeyAssertions.assertHasKeys(cluster.awaitLeader(), "base:", 100);
             assertTrue(config(cluster.awaitLeader(), "state").equals("settled"));
         }
     }
 
     @Test
     void twoNodesAreReplacedInOneStepAndALearnerIsPromoted() throws Exception {
-        try (ClusterProcesses cluster = ClusterProcesses.steady(folder).grow(3)) {
-            Checks.fill(cluster.awaitLeader(), "base:", 100);
+        try (ClusterProcesses cluster =
+                ClusterProcesses.withStableLeader(folder).grow(3)) {
+            KeyAssertions.writeKeys(cluster.awaitLeader(), "base:", 100);
             NodeProcess learner = cluster.add("--learner");
             ClusterProcesses.await(
                     "a learner", () -> "Learner".equals(learner.stats().get("state")) ? learner : null);
-            cluster.awaitSettled();
+            cluster.awaitCommittedConfiguration();
             // No node listens at this node's join address, so it waits until the leader contacts it.
             NodeProcess waiting =
                     new NodeProcess(folder.resolve("waiting"), Ports.free(), List.of("-j", "" + Ports.free()));
@@ -115,7 +116,9 @@ class ReconfigurationIT {
             Object index = config(leader, "index");
             Object stale = leader.ask("RAFT", "PROMOTE", learner.address(), "IF", "1");
             assertTrue(
-                    stale instanceof Wire.Failure failure && failure.message().contains("RAFT CONFIG"), "" + stale);
+                    stale instanceof RespTestClient.ErrorReply failure
+                            && failure.message().contains("RAFT CONFIG"),
+                    "" + stale);
             assertEquals(
                     "OK",
                     leader.ask(
@@ -133,7 +136,7 @@ class ReconfigurationIT {
             leader.close();
             other.close();
             cluster.awaitVoters(3);
-            Checks.holds(cluster.awaitLeader(), "base:", 100);
+            KeyAssertions.assertHasKeys(cluster.awaitLeader(), "base:", 100);
         }
     }
 }

@@ -3,9 +3,9 @@ package dev.huck.system.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.huck.harness.ClusterProcesses;
-import dev.huck.harness.Home;
 import dev.huck.harness.NodeProcess;
-import dev.huck.harness.Programs;
+import dev.huck.harness.RepositoryPaths;
+import dev.huck.harness.RequiredPrograms;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.sync.RedisCommands;
@@ -29,10 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 @Tag("ci")
 class RollingRestartIT {
-    private static final int CALLERS = 3;
+    private static final int CLIENTS_PER_NODE = 3;
 
     /** How many rounds of SET and GET each client must complete between two restarts. */
-    private static final int ANSWERS = 50;
+    private static final int REPLIES_BETWEEN_RESTARTS = 50;
 
     @TempDir
     Path folder;
@@ -40,13 +40,13 @@ class RollingRestartIT {
     private final AtomicBoolean stopped = new AtomicBoolean();
 
     /** A client thread that writes and reads its own key, and records the first error. */
-    private final class Caller extends Thread {
+    private final class LettuceClientThread extends Thread {
         private final NodeProcess node;
         private final AtomicLong answered = new AtomicLong();
         private volatile long longestNanos;
         private volatile Throwable error;
 
-        Caller(NodeProcess node, int number) {
+        LettuceClientThread(NodeProcess node, int number) {
             super("caller " + number + " of " + node.address());
             setDaemon(true);
             this.node = node;
@@ -80,11 +80,12 @@ class RollingRestartIT {
     }
 
     /** Waits until every client has received further replies. */
-    private static void awaitMore(List<Caller> callers) throws Exception {
-        List<Long> goals =
-                callers.stream().map(caller -> caller.answered.get() + ANSWERS).toList();
+    private static void awaitMore(List<LettuceClientThread> callers) throws Exception {
+        List<Long> goals = callers.stream()
+                .map(caller -> caller.answered.get() + REPLIES_BETWEEN_RESTARTS)
+                .toList();
         for (int i = 0; i < callers.size(); i++) {
-            Caller caller = callers.get(i);
+            LettuceClientThread caller = callers.get(i);
             long goal = goals.get(i);
             ClusterProcesses.await("more answers for the " + caller.getName(), () -> {
                 caller.check();
@@ -97,12 +98,12 @@ class RollingRestartIT {
      * Follows the manual's three lines: stop the node, start it with the same options, and poll until it has caught up.
      */
     private static void restart(NodeProcess node, ClusterProcesses cluster) throws Exception {
-        List<String> lines = Files.readAllLines(Home.resolve("docs/operations/upgrade.md")).stream()
+        List<String> lines = Files.readAllLines(RepositoryPaths.resolve("docs/operations/upgrade.md")).stream()
                 .dropWhile(line -> !line.startsWith("kill $PID"))
                 .limit(3)
                 .toList();
         shell(lines.get(0), node);
-        assertEquals(0, node.awaitExit(), node.complained());
+        assertEquals(0, node.awaitExit(), node.stderr());
         node.start();
         long goal = applied(lines.get(2), cluster.awaitLeader());
         ClusterProcesses.await("the leader's applied_index", () -> applied(lines.get(2), node) >= goal ? node : null);
@@ -123,14 +124,14 @@ class RollingRestartIT {
     }
 
     @Test
-    void callersOfEveryNodeGoOn() throws Exception {
-        Programs.require("redis-cli");
-        List<Caller> callers = new ArrayList<>();
-        try (ClusterProcesses cluster =
-                ClusterProcesses.steady(folder, "--redirect", "forward").grow(3)) {
+    void clientsOfEveryNodeSeeNoErrorDuringRollingRestart() throws Exception {
+        RequiredPrograms.require("redis-cli");
+        List<LettuceClientThread> callers = new ArrayList<>();
+        try (ClusterProcesses cluster = ClusterProcesses.withStableLeader(folder, "--redirect", "forward")
+                .grow(3)) {
             for (NodeProcess node : cluster.nodes()) {
-                for (int i = 0; i < CALLERS; i++) {
-                    Caller caller = new Caller(node, i);
+                for (int i = 0; i < CLIENTS_PER_NODE; i++) {
+                    LettuceClientThread caller = new LettuceClientThread(node, i);
                     callers.add(caller);
                     caller.start();
                 }
@@ -142,11 +143,11 @@ class RollingRestartIT {
                 awaitMore(callers);
             }
             stopped.set(true);
-            for (Caller caller : callers) {
+            for (LettuceClientThread caller : callers) {
                 caller.join();
             }
         }
-        for (Caller caller : callers) {
+        for (LettuceClientThread caller : callers) {
             caller.check();
             System.out.printf(
                     "%s: %d answers, at most %d ms apart%n",

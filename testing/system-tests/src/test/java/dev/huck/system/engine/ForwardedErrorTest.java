@@ -22,11 +22,11 @@ class ForwardedErrorTest {
     private static final String TEXT = "UNKNOWN account 'carol'";
 
     @RegisterExtension
-    final TestCluster cluster = TestCluster.of(2, Accounts::new);
+    final TestCluster cluster = TestCluster.of(2, FailingPaymentMachine::new);
 
     @Test
     @Timeout(120)
-    void aMachinesErrorThatSoundsLikeHucksIsAnAnswerAtEveryNode() throws Exception {
+    void applicationErrorStartingWithUnknownIsADefiniteAnswerOnEveryNode() throws Exception {
         for (int number = 0; number < 2; number++) {
             try (Client client = cluster.node(number).client()) {
                 Answer answer;
@@ -38,7 +38,7 @@ class ForwardedErrorTest {
         }
     }
 
-    private static final class Accounts implements Machine {
+    private static final class FailingPaymentMachine implements Machine {
         @Override
         public void command(Applier applier, Command command) {
             if (!command.name().equals("pay")) {

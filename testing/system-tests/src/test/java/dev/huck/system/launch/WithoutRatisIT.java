@@ -3,7 +3,7 @@ package dev.huck.system.launch;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.harness.Home;
+import dev.huck.harness.RepositoryPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 @Tag("ci")
 class WithoutRatisIT {
     @Test
-    void jarsOfTheCloneContainNothingOfRatis() throws IOException {
+    void cloneJarsContainNoRatisClasses() throws IOException {
         List<Path> jars;
-        try (Stream<Path> files = Files.list(Home.resolve("example-clone/target/app/lib"))) {
+        try (Stream<Path> files = Files.list(RepositoryPaths.resolve("example-clone/target/app/lib"))) {
             jars = files.toList();
         }
         assertFalse(jars.isEmpty());

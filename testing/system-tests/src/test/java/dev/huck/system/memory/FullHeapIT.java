@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
-import dev.huck.harness.Wire;
+import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("ci")
 class FullHeapIT {
-    private static final String SMALL = NodeProcess.QUICK_JVM + " -Xmx64m";
+    private static final String SMALL_HEAP_FLAGS = NodeProcess.FAST_START_JVM_FLAGS + " -Xmx64m";
     private static final String VALUE = "v".repeat(200_000);
 
     private static final int SILENT_CLIENTS = 600;
@@ -47,8 +47,8 @@ class FullHeapIT {
 
     @BeforeAll
     static void startCluster(@TempDir Path folder) throws Exception {
-        cluster = ClusterProcesses.steady(folder);
-        cluster.jvm(SMALL);
+        cluster = ClusterProcesses.withStableLeader(folder);
+        cluster.jvm(SMALL_HEAP_FLAGS);
         cluster.grow(3);
     }
 
@@ -59,7 +59,7 @@ class FullHeapIT {
             try {
                 reply = node.ask("SET", "key" + i, VALUE);
             } catch (IOException e) {
-                throw new AssertionError("the node has ended: " + node.complained(), e);
+                throw new AssertionError("the node has ended: " + node.stderr(), e);
             }
             if (!"OK".equals(reply)) {
                 assertTrue(String.valueOf(reply).contains("OOM command not allowed"), String.valueOf(reply));
@@ -79,9 +79,10 @@ class FullHeapIT {
     }
 
     @Test
-    void whatDoesNotFitIsRefusedAndTheNodeLivesOn(@TempDir Path folder) throws Exception {
-        try (NodeProcess node =
-                new NodeProcess(folder, Ports.free(), List.of()).jvm(SMALL).start()) {
+    void nodeRefusesWritesThatDoNotFitAndRestartsWithItsData(@TempDir Path folder) throws Exception {
+        try (NodeProcess node = new NodeProcess(folder, Ports.free(), List.of())
+                .jvm(SMALL_HEAP_FLAGS)
+                .start()) {
             awaitWrites(node);
             String refusal = String.valueOf(node.ask("SETRANGE", "long", 536_870_000, "x"));
             assertTrue(refusal.contains("half of the heap"), refusal);
@@ -102,13 +103,15 @@ class FullHeapIT {
     }
 
     @Test
-    void scriptsAreRefusedToo(@TempDir Path folder) throws Exception {
+    void writingScriptsAreRefusedWhenTheHeapIsFull(@TempDir Path folder) throws Exception {
         Object[] push = {"EVAL", "return redis.call('RPUSH', KEYS[1], ARGV[1])", 1, "queue", VALUE};
-        try (NodeProcess node =
-                new NodeProcess(folder, Ports.free(), List.of()).jvm(SMALL).start()) {
+        try (NodeProcess node = new NodeProcess(folder, Ports.free(), List.of())
+                .jvm(SMALL_HEAP_FLAGS)
+                .start()) {
             awaitWrites(node);
             ClusterProcesses.await("a script", () -> node.ask("EVAL", "return 1", 0) instanceof Long ? node : null);
-            try (Wire wire = new Wire("127.0.0.1", node.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
+            try (RespTestClient wire =
+                    new RespTestClient("127.0.0.1", node.port(), (int) ClusterProcesses.TIMEOUT.toMillis())) {
                 for (int database = 0; database < 2; database++) {
                     wire.call("SELECT", database);
                     repeatUntilRefused(wire, push);
@@ -122,9 +125,10 @@ class FullHeapIT {
     }
 
     @Test
-    void shortCommandsThatMultiplyDataEndNoNode(@TempDir Path folder) throws Exception {
-        try (NodeProcess node =
-                new NodeProcess(folder, Ports.free(), List.of()).jvm(SMALL).start()) {
+    void shortCommandsThatCreateHugeValuesDoNotCrashTheNode(@TempDir Path folder) throws Exception {
+        try (NodeProcess node = new NodeProcess(folder, Ports.free(), List.of())
+                .jvm(SMALL_HEAP_FLAGS)
+                .start()) {
             awaitWrites(node);
             ClusterProcesses.await("a script", () -> node.ask("EVAL", "return 1", 0) instanceof Long ? node : null);
             List<Object[]> copies = new ArrayList<>();
@@ -135,7 +139,8 @@ class FullHeapIT {
             }
             copies.add(new Object[] {"EVAL", "for i = 1, 200 do redis.call('SET', i, ('x'):rep(1e6)) end", 0});
             copies.add(new Object[] {"EXEC"});
-            try (Wire wire = new Wire("127.0.0.1", node.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
+            try (RespTestClient wire =
+                    new RespTestClient("127.0.0.1", node.port(), (int) ClusterProcesses.TIMEOUT.toMillis())) {
                 assertTrue(wire.pipeline(copies).toString().contains("half of the heap"));
             }
             Object keys = node.ask("DBSIZE");
@@ -146,10 +151,10 @@ class FullHeapIT {
     }
 
     @Test
-    void hugeForwardedRepliesAreErrorsAndEndNoNodeOrConnection() throws Exception {
+    void oversizedForwardedRepliesBecomeErrorsAndCrashNoNode() throws Exception {
         NodeProcess leader = cluster.awaitLeader();
         NodeProcess follower = cluster.others(leader).get(0);
-        assertEquals("OK", follower.insist("SET", "value", VALUE));
+        assertEquals("OK", follower.askWithRetry("SET", "value", VALUE));
         // The replies range from a twentieth of the heap to twice the heap, because a forwarded reply is copied several
         // times.
         for (int count : new int[] {15, 50, 75, 150, 600}) {
@@ -158,19 +163,21 @@ class FullHeapIT {
             transaction.add(new Object[] {"INCR", "done"});
             transaction.addAll(Collections.nCopies(count, new Object[] {"GET", "value"}));
             transaction.add(new Object[] {"EXEC"});
-            try (Wire wire = new Wire("127.0.0.1", follower.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
+            try (RespTestClient wire =
+                    new RespTestClient("127.0.0.1", follower.port(), (int) ClusterProcesses.TIMEOUT.toMillis())) {
                 Object reply = wire.pipeline(transaction).get(count + 2);
                 assertTrue(
                         count == 15
                                 ? reply instanceof List<?> all && all.size() == count + 1
-                                : reply instanceof Wire.Failure error
+                                : reply instanceof RespTestClient.ErrorReply error
                                         && error.message().startsWith("NOREPLY done, but"),
-                        () -> count + ": " + (reply instanceof Wire.Failure ? reply : "no error"));
+                        () -> count + ": " + (reply instanceof RespTestClient.ErrorReply ? reply : "no error"));
             }
         }
         List<Object> read = new ArrayList<>(List.of("MGET"));
         read.addAll(Collections.nCopies(50, "value"));
-        try (Wire wire = new Wire("127.0.0.1", follower.port(), (int) ClusterProcesses.PATIENCE.toMillis())) {
+        try (RespTestClient wire =
+                new RespTestClient("127.0.0.1", follower.port(), (int) ClusterProcesses.TIMEOUT.toMillis())) {
             wire.call("RAFT", "READ", "MEDIUM"); // Only the leader answers reads at this level.
             String reply = String.valueOf(wire.call(read.toArray()));
             assertTrue(reply.contains("MB that the leader passes to another node"), reply);
@@ -182,18 +189,18 @@ class FullHeapIT {
     /** {@code bin/huck-bench scenarios --only crowd} measures the same scenario with thousands of clients. */
     @Test
     @Timeout(600)
-    void othersAreServedBesideClientsThatStopOrNeverRead() throws Exception {
-        List<Socket> crowd = new ArrayList<>();
+    void nodeServesAClientWhileOthersStallOrNeverReadReplies() throws Exception {
+        List<Socket> idleClients = new ArrayList<>();
         NodeProcess leader = cluster.awaitLeader();
         int port = leader.port();
         try {
-            try (Wire client = new Wire(port)) {
+            try (RespTestClient client = new RespTestClient(port)) {
                 assertEquals("OK", client.call("SET", "long", "x".repeat(64 << 10)));
                 for (int i = 0; i < SILENT_CLIENTS; i++) {
-                    crowd.add(say(port, i % 2 == 0 ? "" : "*2\r\n$3\r\nGET\r\n$1000\r\nabc"));
+                    idleClients.add(connectAndSend(port, i % 2 == 0 ? "" : "*2\r\n$3\r\nGET\r\n$1000\r\nabc"));
                 }
                 for (int i = 0; i < CLIENTS_THAT_NEVER_READ; i++) {
-                    crowd.add(say(port, "GET long\r\n".repeat(UNREAD_REPLIES)));
+                    idleClients.add(connectAndSend(port, "GET long\r\n".repeat(UNREAD_REPLIES)));
                 }
                 for (int i = 0; i < 500; i++) {
                     assertEquals("OK", client.call("SET", "own", "" + i));
@@ -203,10 +210,10 @@ class FullHeapIT {
             cluster.awaitCaughtUp();
             for (NodeProcess node : cluster.nodes()) {
                 assertTrue(node.isAlive());
-                assertFalse(node.complained().matches("(?s).*(Exception|Error).*"), node.complained());
+                assertFalse(node.stderr().matches("(?s).*(Exception|Error).*"), node.stderr());
             }
         } finally {
-            for (Socket each : crowd) {
+            for (Socket each : idleClients) {
                 each.close();
             }
         }
@@ -215,7 +222,7 @@ class FullHeapIT {
                 () -> "1".equals(leader.info("clients").get("connected_clients")) ? leader : null);
     }
 
-    private static Socket say(int port, String text) throws IOException {
+    private static Socket connectAndSend(int port, String text) throws IOException {
         Socket socket = new Socket();
         // A small receive buffer keeps the unread replies in the node.
         socket.setReceiveBufferSize(4 << 10);
@@ -224,7 +231,7 @@ class FullHeapIT {
         return socket;
     }
 
-    private static void repeatUntilRefused(Wire wire, Object[]... commands) throws Exception {
+    private static void repeatUntilRefused(RespTestClient wire, Object[]... commands) throws Exception {
         for (int i = 0; i < 1_000; i++) {
             if (wire.pipeline(List.of(commands)).toString().contains("OOM command not allowed")) {
                 return;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
-import dev.huck.harness.Programs;
-import dev.huck.harness.Wire;
+import dev.huck.harness.RequiredPrograms;
+import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
@@ -46,15 +46,15 @@ class MalformedInputIT {
     /** Memory limits that fit the small heap. */
     private static final String[] LIMITS = {"--memory-budget", "16mb", "--max-output", "8mb"};
 
-    private static final long HALF_SENT_MILLIS = 2_000;
-    private static final long MOST_GROWTH = 32L << 20;
-    private static final int CROWD = 3_000;
+    private static final long PARTIAL_COMMAND_TIMEOUT_MILLIS = 2_000;
+    private static final long MAX_GROWTH_BYTES = 32L << 20;
+    private static final int CLIENTS = 3_000;
     private static final String BUSY =
             "-BUSY partially received commands use too much memory (--memory-budget); try again later\r\n";
 
     private NodeProcess node;
-    private Bystander bystander;
-    private ProcessMemory memory;
+    private WellBehavedClient wellBehavedClient;
+    private ProcessMemorySampler memory;
     private long memoryBefore;
 
     @BeforeAll
@@ -62,13 +62,14 @@ class MalformedInputIT {
         node = new NodeProcess(folder, Ports.free(), List.of(LIMITS)).jvm(SMALL_HEAP);
         node.start();
         ClusterProcesses.await("a leader", () -> "Leader".equals(node.stats().get("state")) ? node : null);
-        bystander = new Bystander(node.port());
+        wellBehavedClient = new WellBehavedClient(node.port());
         warmUp();
-        if (ProcessMemory.isKnown()) {
-            memory = new ProcessMemory(node.pid());
-            memoryBefore = memory.now();
+        if (ProcessMemorySampler.isSupported()) {
+            memory = new ProcessMemorySampler(node.pid());
+            memoryBefore = memory.currentBytes();
         } else {
-            Programs.note("this system does not report the memory of a process; only its heap is bounded");
+            RequiredPrograms.reportSkipped(
+                    "this system does not report the memory of a process; only its heap is bounded");
         }
     }
 
@@ -76,11 +77,11 @@ class MalformedInputIT {
     private void warmUp() throws Exception {
         for (int i = 0; i < 200; i++) {
             assertEquals("PONG", node.ask("PING"));
-            try (Wire wire = new Wire(node.port())) {
-                wire.say("*x\r\n").rest();
+            try (RespTestClient wire = new RespTestClient(node.port())) {
+                wire.sendRaw("*x\r\n").readUntilClosed();
             }
         }
-        bystander.assertServed();
+        wellBehavedClient.assertServed();
         Process collect = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(), "" + node.pid(), "GC.run")
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -90,11 +91,11 @@ class MalformedInputIT {
     }
 
     @AfterEach
-    void othersAreServedAndMemoryStays() throws Exception {
-        bystander.assertServed();
+    void assertClientIsServedAndMemoryIsBounded() throws Exception {
+        wellBehavedClient.assertServed();
         if (memory != null) {
-            long growth = memory.most() - memoryBefore;
-            assertTrue(growth < MOST_GROWTH, "memory grew by " + (growth >> 20) + " MiB");
+            long growth = memory.peakBytes() - memoryBefore;
+            assertTrue(growth < MAX_GROWTH_BYTES, "memory grew by " + (growth >> 20) + " MiB");
         }
     }
 
@@ -104,11 +105,11 @@ class MalformedInputIT {
             if (memory != null) {
                 System.out.printf(
                         "anonymous memory: %d MiB before, %d MiB at most, %d MiB at the end; %s%n",
-                        memoryBefore >> 20, memory.most() >> 20, memory.now() >> 20, bystander);
+                        memoryBefore >> 20, memory.peakBytes() >> 20, memory.currentBytes() >> 20, wellBehavedClient);
                 memory.stop();
             }
-            bystander.stop();
-            assertFalse(node.complained().contains("\tat "), "the node logged a stack trace: " + node.complained());
+            wellBehavedClient.stop();
+            assertFalse(node.stderr().contains("\tat "), "the node logged a stack trace: " + node.stderr());
         } finally {
             node.close();
         }
@@ -133,7 +134,7 @@ class MalformedInputIT {
                 "*2,$3,GET,:1 | expected '$', got ':'",
                 "GET \"a | unbalanced quotes in request",
             })
-    void isRefusedInRedisWords(String lines, String what) throws Exception {
+    void malformedRequestGetsTheSameProtocolErrorAsInRedis(String lines, String what) throws Exception {
         String input = lines.replace(',', '\n').replace("\n", "\r\n") + "\r\n";
         assertEquals(protocolError(what), answer(input));
         assertEquals("+PONG\r\n" + protocolError(what), answer("PING\r\n" + input), "after a valid command");
@@ -141,35 +142,36 @@ class MalformedInputIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"*-1\r\n", "*0\r\n", "*-2147483648\r\n", "\r\n", "\n"})
-    void countThatIsNoneIsIgnored(String nothing) throws Exception {
-        try (Wire wire = new Wire(node.port())) {
-            assertEquals("PONG", wire.say(nothing.repeat(10_000) + "PING\r\n").receive());
+    void emptyLinesAndNonPositiveArgumentCountsAreIgnored(String nothing) throws Exception {
+        try (RespTestClient wire = new RespTestClient(node.port())) {
+            assertEquals(
+                    "PONG", wire.sendRaw(nothing.repeat(10_000) + "PING\r\n").receive());
         }
     }
 
     // ---- oversized input
 
     @Test
-    void gigabyteOfALineIsNotTakenIn() throws Exception {
+    void endlessLineIsRejectedWithProtocolError() throws Exception {
         assertEquals(protocolError("too big inline request"), answerToFlood("SET k "));
         assertEquals(protocolError("too big mbulk count string"), answerToFlood("*"));
         assertEquals(protocolError("too big bulk count string"), answerToFlood("*3\r\n$"));
     }
 
     @Test
-    void gigabyteThatIsAnnouncedIsNotTakenIn() throws Exception {
+    void announcedBulkLengthOfAGigabyteIsRejected() throws Exception {
         assertEquals(
                 protocolError("invalid bulk length"), answerToFlood("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1073741824\r\n"));
     }
 
     @Test
-    void lengthThatIsAllowedIsTakenInUpToTheBudget() throws Exception {
+    void commandOfValidLengthIsRefusedWhenItExceedsTheMemoryBudget() throws Exception {
         assertEquals(BUSY, answerToFlood("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$67000000\r\n"));
         assertEquals(BUSY, answerToFlood("*1000000\r\n" + "$1\r\nk\r\n".repeat(100_000) + "$60000000\r\n"));
     }
 
     private String answerToFlood(String begin) throws Exception {
-        return Flood.answer(node.port(), begin);
+        return FloodingClients.replyToFlood(node.port(), begin);
     }
 
     // ---- other protocols
@@ -181,11 +183,11 @@ class MalformedInputIT {
                 "OPTIONS * HTTP/1.1\r\n\r\nSET http done\r\n",
                 "Host: 127.0.0.1\r\nSET http done\r\n",
             })
-    void httpRequestIsClosedAndNothingOfItExecuted(String request) throws Exception {
+    void httpLikeInputClosesTheConnectionWithoutExecutingCommands(String request) throws Exception {
         assertEquals("", answer(request));
-        try (Wire wire = new Wire(node.port())) {
-            wire.say(request.substring(0, request.indexOf("\r\n") + 2));
-            assertEquals("", wire.rest(), "in pieces");
+        try (RespTestClient wire = new RespTestClient(node.port())) {
+            wire.sendRaw(request.substring(0, request.indexOf("\r\n") + 2));
+            assertEquals("", wire.readUntilClosed(), "in pieces");
         }
         assertNull(node.ask("GET", "http"));
     }
@@ -197,7 +199,7 @@ class MalformedInputIT {
                 "GET /none HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\nSET http done\r\n\r\n",
                 "POST /none HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: 15\r\nConnection: close\r\n\r\nSET http done\r\n",
             })
-    void nothingInAnHttpRequestIsExecuted(String request) throws Exception {
+    void commandsEmbeddedInAnHttpRequestAreNotExecuted(String request) throws Exception {
         String answer = answer(request);
         assertTrue(answer.startsWith("HTTP/1.1 404 "), answer);
         assertNull(node.ask("GET", "http"));
@@ -205,7 +207,7 @@ class MalformedInputIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"*", "%", "~", ">", "|", "("})
-    void aggregatesWithinACommandAreRefused(String type) throws Exception {
+    void nestedAggregateTypesInACommandAreRejected(String type) throws Exception {
         String deep = (type + "1\r\n").repeat(100_000);
         assertEquals(protocolError("expected '$', got '" + type + "'"), answer("*1\r\n" + deep));
         String hello = answer("HELLO 3\r\nQUIT\r\n");
@@ -223,42 +225,42 @@ class MalformedInputIT {
      * last clients connect.
      */
     @Test
-    void halfACommandIsNotWaitedForTooLong(@TempDir Path folder) throws Exception {
-        List<Wire> halves = new ArrayList<>();
-        List<String> options = List.of("--partial-command-timeout", HALF_SENT_MILLIS + "ms");
-        try (NodeProcess impatient = new NodeProcess(folder, Ports.free(), options).start();
-                Wire silent = new Wire(impatient.port())) {
+    void clientWithIncompleteCommandIsDisconnectedAfterTimeout(@TempDir Path folder) throws Exception {
+        List<RespTestClient> halves = new ArrayList<>();
+        List<String> options = List.of("--partial-command-timeout", PARTIAL_COMMAND_TIMEOUT_MILLIS + "ms");
+        try (NodeProcess shortTimeoutNode = new NodeProcess(folder, Ports.free(), options).start();
+                RespTestClient silent = new RespTestClient(shortTimeoutNode.port())) {
             assertEquals("PONG", silent.call("PING"));
             long begun = System.nanoTime();
             for (String half : List.of("*2\r\n$3\r\nGET\r\n$5\r\nhe", "*2\r\n$3", "SET k", "*")) {
-                Wire wire = new Wire(impatient.port());
+                RespTestClient wire = new RespTestClient(shortTimeoutNode.port());
                 halves.add(wire);
-                assertEquals("PONG", wire.say("PING\r\n" + half).receive());
+                assertEquals("PONG", wire.sendRaw("PING\r\n" + half).receive());
             }
-            for (Wire wire : halves) {
-                assertEquals("", wire.rest());
+            for (RespTestClient wire : halves) {
+                assertEquals("", wire.readUntilClosed());
                 long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun);
-                assertTrue(millis > HALF_SENT_MILLIS / 2, "closed after " + millis + " ms");
+                assertTrue(millis > PARTIAL_COMMAND_TIMEOUT_MILLIS / 2, "closed after " + millis + " ms");
             }
             assertEquals("PONG", silent.call("PING"), "an idle client stays connected");
         } finally {
-            for (Wire wire : halves) {
+            for (RespTestClient wire : halves) {
                 wire.close();
             }
         }
     }
 
     @Test
-    void crowdWithHalfCommandsIsHeldWithinTheBudget() throws Exception {
+    void incompleteCommandsOfManyClientsStayWithinTheMemoryBudget() throws Exception {
         String[] halves = {"*3\r\n$3\r\nSE", "SET k v", "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$60000\r\n" + "v".repeat(50_000)
         };
-        List<Wire> crowd = new ArrayList<>();
+        List<RespTestClient> clients = new ArrayList<>();
         try {
-            for (int i = 0; i < CROWD; i++) {
-                Wire wire = new Wire(node.port());
-                crowd.add(wire);
+            for (int i = 0; i < CLIENTS; i++) {
+                RespTestClient wire = new RespTestClient(node.port());
+                clients.add(wire);
                 try {
-                    wire.say(halves[i % halves.length]);
+                    wire.sendRaw(halves[i % halves.length]);
                 } catch (IOException e) {
                     // The node refused the client while the client was still sending.
                 }
@@ -266,20 +268,22 @@ class MalformedInputIT {
             assertEquals("PONG", node.ask("PING"), "one more client is served");
             ClusterProcesses.await("all clients with small commands to be connected", () -> {
                 long there = Long.parseLong(node.info("clients").getOrDefault("connected_clients", "0"));
-                return there > 2 * CROWD / halves.length ? node : null;
+                return there > 2 * CLIENTS / halves.length ? node : null;
             });
             int refused = 0;
             // The last clients close first, so that the budget stays exhausted until the node has read from every
             // client.
-            for (int i = CROWD - 1; i >= 0; i--) {
-                String answer = crowd.get(i).end().rest();
+            for (int i = CLIENTS - 1; i >= 0; i--) {
+                String answer = clients.get(i).shutdownOutput().readUntilClosed();
                 assertTrue(answer.isEmpty() || answer.equals(BUSY), answer);
                 refused += answer.isEmpty() ? 0 : 1;
             }
             // Only clients with a large incomplete command are refused, however many clients have a small one.
-            assertTrue(refused > CROWD / 10 && refused < CROWD / halves.length, "refused " + refused + " of " + CROWD);
+            assertTrue(
+                    refused > CLIENTS / 10 && refused < CLIENTS / halves.length,
+                    "refused " + refused + " of " + CLIENTS);
         } finally {
-            for (Wire wire : crowd) {
+            for (RespTestClient wire : clients) {
                 wire.close();
             }
         }
@@ -289,22 +293,22 @@ class MalformedInputIT {
 
     @ParameterizedTest
     @ValueSource(ints = {100, 100_000})
-    void whoReadsNoRepliesIsReadNoMore(int length) throws Exception {
+    void nodeStopsReadingFromClientThatReadsNoReplies(int length) throws Exception {
         assertEquals("OK", node.ask("SET", "value", "v".repeat(length)));
-        try (SocketChannel client = Flood.deaf(node.port())) {
-            assertTrue(Flood.isReadNoMore(client, "GET value\r\n"), "closed");
+        try (SocketChannel client = FloodingClients.connectNonReading(node.port())) {
+            assertTrue(FloodingClients.sendUntilBackpressure(client, "GET value\r\n"), "closed");
             assertEquals("PONG", node.ask("PING"));
         }
     }
 
     private String answer(String input) throws IOException {
-        try (Wire wire = new Wire(node.port())) {
+        try (RespTestClient wire = new RespTestClient(node.port())) {
             try {
-                wire.say(input);
+                wire.sendRaw(input);
             } catch (IOException e) {
                 // The node refused the client while it was sending; the error reply can still be read.
             }
-            return wire.rest();
+            return wire.readUntilClosed();
         }
     }
 

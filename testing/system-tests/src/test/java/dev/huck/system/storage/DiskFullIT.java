@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.huck.harness.ClusterProcesses;
 import dev.huck.harness.NodeProcess;
-import dev.huck.harness.Programs;
-import dev.huck.harness.Wire;
+import dev.huck.harness.RequiredPrograms;
+import dev.huck.harness.RespTestClient;
 import dev.huck.raft.testkit.cluster.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,29 +30,29 @@ class DiskFullIT {
     Path folder;
 
     @Test
-    void nodeEndsWithOneClearLineAndKeepsWhatItAcknowledged() throws Exception {
+    void nodeWithFullDiskExitsWithClearMessageAndKeepsAcknowledgedWrites() throws Exception {
         check("segment");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"lmdb", "chronicle"})
     @Tag("long")
-    void otherStoresDoTheSame(String backend) throws Exception {
+    void lmdbAndChronicleNodesKeepAcknowledgedWritesWhenDiskIsFull(String backend) throws Exception {
         check(backend);
     }
 
     private void check(String backend) throws Exception {
         Path disk = Files.createDirectory(folder.resolve("disk"));
         if (run("mount", "-t", "tmpfs", "-o", "size=16m", "tmpfs", disk.toString()) != 0) {
-            Programs.skip("a small file system can't be mounted: that needs root");
+            RequiredPrograms.skip("a small file system can't be mounted: that needs root");
         }
         int acknowledged;
         Path larger = folder.resolve("larger");
         try (NodeProcess node = new NodeProcess(
                 folder.resolve("small"), Ports.free(), List.of("-l", "warning", "--backend", backend))) {
             node.start("-d", disk.resolve("data").toString());
-            acknowledged = writeUntilItEnds(node);
-            assertEquals(3, node.awaitExit(), node.complained());
+            acknowledged = writeUntilNodeExits(node);
+            assertEquals(3, node.awaitExit(), node.stderr());
             assertOneClearLine(node);
             copy(disk.resolve("data"), larger);
         } finally {
@@ -71,10 +71,10 @@ class DiskFullIT {
     }
 
     /** Writes numbered keys until the node fails, and returns how many writes were acknowledged. */
-    private static int writeUntilItEnds(NodeProcess node) throws Exception {
+    private static int writeUntilNodeExits(NodeProcess node) throws Exception {
         ClusterProcesses.await("a leader", () -> "Leader".equals(node.stats().get("state")) ? node : null);
         int acknowledged = 0;
-        try (Wire wire = new Wire(node.port())) {
+        try (RespTestClient wire = new RespTestClient(node.port())) {
             while (acknowledged < WRITES && "OK".equals(wire.call("SET", "k" + acknowledged, VALUE + acknowledged))) {
                 acknowledged++;
             }
@@ -86,8 +86,8 @@ class DiskFullIT {
     }
 
     private static void assertOneClearLine(NodeProcess node) throws IOException {
-        String complained = node.complained();
-        List<String> lines = node.complaints();
+        String complained = node.stderr();
+        List<String> lines = node.stderrLines();
         assertEquals(2, lines.size(), complained); // one log line and the process's exit message
         assertTrue(lines.get(0).contains("this node stops: "), complained);
         assertTrue(lines.get(1).matches("clone: stopped: .*disk full: .*/disk/data/.* failed: .*"), complained);

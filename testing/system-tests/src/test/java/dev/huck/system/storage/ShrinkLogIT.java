@@ -22,22 +22,22 @@ class ShrinkLogIT {
     private static final String VALUE = "v".repeat(500_000);
 
     @Test
-    void spaceOfWhatSnapshotsCoverIsGivenBackOnRequest(@TempDir Path folder) throws Exception {
+    void raftShrinkLogFreesSpaceOfEntriesCoveredBySnapshots(@TempDir Path folder) throws Exception {
         check("segment", folder);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"lmdb", "chronicle"})
     @Tag("long")
-    void otherStoresDoTheSame(String backend, @TempDir Path folder) throws Exception {
+    void raftShrinkLogFreesSpaceOnLmdbAndChronicle(String backend, @TempDir Path folder) throws Exception {
         check(backend, folder);
     }
 
     private static void check(String backend, Path folder) throws Exception {
         List<String> options = List.of("--backend", backend, "--log-tail", "0");
         // Uses small segments, because only whole segments can be deleted.
-        String smallFiles =
-                NodeProcess.QUICK_JVM + " -Dhuck.log.chronicle.segment-bytes=1000000 -Dhuck.log.segment.bytes=100000";
+        String smallFiles = NodeProcess.FAST_START_JVM_FLAGS
+                + " -Dhuck.log.chronicle.segment-bytes=1000000 -Dhuck.log.segment.bytes=100000";
         try (NodeProcess node = new NodeProcess(folder, Ports.free(), options)) {
             node.jvm(smallFiles).start();
             ClusterProcesses.await(
@@ -45,13 +45,13 @@ class ShrinkLogIT {
             for (int i = 0; i < KEYS; i++) {
                 assertEquals("OK", node.ask("SET", "key " + i, VALUE + i));
             }
-            long before = space(node.data().resolve("log"));
+            long before = diskUsage(node.data().resolve("log"));
             assertTrue(before > (long) KEYS * VALUE.length(), before + " bytes");
             assertEquals("OK", node.ask("RAFTSNAPSHOT"));
             assertEquals("OK", node.ask("SET", "more", "value"));
             assertEquals("OK", node.ask("RAFTSNAPSHOT"));
             assertEquals("OK", node.ask("RAFTSHRINKLOG"));
-            long after = space(node.data().resolve("log"));
+            long after = diskUsage(node.data().resolve("log"));
             assertTrue(after < before / 5, before + " bytes, and then " + after);
             node.kill();
             node.start();
@@ -66,7 +66,7 @@ class ShrinkLogIT {
      * Measures allocated blocks with du, because the files of LMDB and Chronicle are sparse and have their maximum
      * length.
      */
-    private static long space(Path folder) throws Exception {
+    private static long diskUsage(Path folder) throws Exception {
         Process du = new ProcessBuilder("du", "-s", "--block-size=1", folder.toString()).start();
         String said = new String(du.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
         assertEquals(0, du.waitFor());

@@ -22,10 +22,10 @@ public final class ClientInfo {
     private volatile String libraryVersion = "";
     private volatile int protocol = 2;
     private volatile @Nullable Session session;
-    private volatile Moves.Endpoint endpoint = Moves.Endpoint.UNWANTED;
+    private volatile MovingNotifier.MovingEndpointType endpoint = MovingNotifier.MovingEndpointType.UNWANTED;
 
     /** Not volatile: written once per read, and an outdated value does no harm. */
-    private int half;
+    private int partialCommandBytes;
 
     /** Not volatile: written once per command, and an outdated value does no harm. */
     private String command = "NULL";
@@ -33,7 +33,8 @@ public final class ClientInfo {
     ClientInfo(long id, ClientSocket socket) {
         this.id = id;
         this.socket = socket;
-        this.local = socket.local(); // Saved now, because the local address is unavailable once the connection is closed.
+        this.local =
+                socket.local(); // Saved now, because the local address is unavailable once the connection is closed.
     }
 
     String local() {
@@ -57,7 +58,7 @@ public final class ClientInfo {
     }
 
     /** Whether the client receives pushed messages, as a pub/sub subscriber does. */
-    boolean listens() {
+    boolean isSubscriber() {
         Session known = session;
         return known != null && known.listens();
     }
@@ -74,7 +75,7 @@ public final class ClientInfo {
 
     private String flags() {
         Session known = session;
-        String flags = (listens() ? "P" : "") + (known != null && known.isBlocked() ? "b" : "");
+        String flags = (isSubscriber() ? "P" : "") + (known != null && known.isBlocked() ? "b" : "");
         return flags.isEmpty() ? "N" : flags;
     }
 
@@ -99,17 +100,17 @@ public final class ClientInfo {
     }
 
     /** The kind of address that the client wants in a {@code MOVING} notification. */
-    Moves.Endpoint endpoint() {
+    MovingNotifier.MovingEndpointType endpoint() {
         return endpoint;
     }
 
-    void endpoint(Moves.Endpoint value) {
+    void endpoint(MovingNotifier.MovingEndpointType value) {
         endpoint = value;
     }
 
     /** Records the bytes of memory held by a partially received command. */
-    void half(int value) {
-        half = value;
+    void partialCommandBytes(int value) {
+        partialCommandBytes = value;
     }
 
     /** Records the time at which reading was enabled or disabled. */
@@ -129,7 +130,7 @@ public final class ClientInfo {
                 + " age=" + TimeUnit.NANOSECONDS.toSeconds(now - connected)
                 + " idle=" + TimeUnit.NANOSECONDS.toSeconds(now - socket.activeNanos())
                 + " flags=" + flags() + " db=" + (known == null ? 0 : known.database())
-                + " sub=0 psub=0 ssub=0 multi=-1 qbuf=" + half + " omem="
+                + " sub=0 psub=0 ssub=0 multi=-1 qbuf=" + partialCommandBytes + " omem="
                 + socket.outbox().unsent()
                 + " events=r cmd=" + command + " user=" + user + " redir=-1 resp=" + protocol
                 + " lib-name=" + library + " lib-ver=" + libraryVersion + "\n";

@@ -29,22 +29,22 @@ public final class RefusedTransaction {
      *
      * @return false if the command does not belong to a refused transaction
      */
-    boolean answer(Conversation conversation, Command command) {
+    boolean answer(RespDispatcher dispatcher, Command command) {
         String name = command.name();
         if (!open) {
             // If the engine supports MULTI, no refused transaction begins.
-            open = name.equals("multi") && command.count() == 0 && !conversation.knows(command);
+            open = name.equals("multi") && command.count() == 0 && !dispatcher.knows(command);
             return false;
         }
         boolean last = command.count() == 0 && (name.equals("exec") || name.equals("discard"));
         if (!last) {
-            conversation.error(NOT_DONE);
+            dispatcher.error(NOT_DONE);
         } else {
             open = false;
             if (name.equals("exec")) {
-                conversation.error(ABORTED);
+                dispatcher.error(ABORTED);
             } else {
-                conversation.reply(sink -> sink.ok());
+                dispatcher.reply(sink -> sink.ok());
             }
         }
         return true;

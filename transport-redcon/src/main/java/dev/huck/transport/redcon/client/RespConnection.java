@@ -26,26 +26,26 @@ public final class RespConnection implements ClientConnection {
     private final Consumer<ByteBuf> replyBytes;
     private final ClientInfo info;
 
-    private volatile boolean wanted = true;
+    private volatile boolean engineWantsInput = true;
     private volatile boolean stopped;
 
     /** Whether the engine has requested a takeover of the connection by another protocol. */
-    private volatile boolean givenAway;
+    private volatile boolean takeoverRequested;
 
     /** This field and the following non-volatile fields are used only on the event loop. */
     private boolean lingering;
 
     /** Whether the handler of another protocol has taken over the connection. */
-    private boolean left;
+    private boolean isHandedOver;
 
     private boolean reading = true;
     private boolean allocating;
     private boolean paused;
     private Runnable whenReading = () -> {};
-    private Runnable whenSentAway = () -> {};
+    private Runnable onDisconnectRequest = () -> {};
     private volatile Consumer<String> whenErrorIsSent = code -> {};
     private volatile Runnable whenUnpaused = () -> {};
-    private Consumer<Takeover> whenTakenOver = takeover -> {};
+    private Consumer<ConnectionTakeover> whenTakenOver = takeover -> {};
 
     public RespConnection(long id, ClientSocket socket, long maxOutputBytes, SharedBudget output) {
         this.id = id;
@@ -102,7 +102,7 @@ public final class RespConnection implements ClientConnection {
 
     @Override
     public void flush() {
-        if (givenAway) {
+        if (takeoverRequested) {
             replies.clear();
         } else if (replies.overflowed()) {
             socket.outbox().overflow(maxOutputBytes, "and more, which is beyond --max-output");
@@ -135,19 +135,19 @@ public final class RespConnection implements ClientConnection {
 
     @Override
     public boolean isWritable() {
-        return socket.outbox().isRead();
+        return socket.outbox().isKeepingUp();
     }
 
     @Override
     public void setReading(boolean reading) {
-        wanted = reading;
-        socket.run(this::updateReading);
+        engineWantsInput = reading;
+        socket.runOnEventLoop(this::updateReading);
     }
 
     /** Stops reading commands. Replies are still sent. May be called from any thread. */
     void stop() {
         stopped = true;
-        socket.run(this::updateReading);
+        socket.runOnEventLoop(this::updateReading);
     }
 
     /**
@@ -163,14 +163,14 @@ public final class RespConnection implements ClientConnection {
      * closing connection is also read, to notice when the client closes its side. Call only on the event loop.
      */
     void updateReading() {
-        if (left) {
+        if (isHandedOver) {
             return;
         }
-        boolean read = lingering || (wanted && !stopped && !allocating && !paused && socket.isWritable());
+        boolean read = lingering || (engineWantsInput && !stopped && !allocating && !paused && socket.isWritable());
         if (read != reading) {
             reading = read;
             info.readingChanged();
-            socket.read(read);
+            socket.setReading(read);
             if (read) {
                 whenReading.run();
             }
@@ -191,7 +191,7 @@ public final class RespConnection implements ClientConnection {
 
     /** Resumes a command that {@code CLIENT PAUSE} has delayed. May be called from any thread. */
     void unpause() {
-        socket.run(whenUnpaused);
+        socket.runOnEventLoop(whenUnpaused);
     }
 
     /** Sets the action that {@link #unpause} runs. */
@@ -201,7 +201,7 @@ public final class RespConnection implements ClientConnection {
 
     /** Whether the connection currently accepts commands. Call only on the event loop. */
     boolean reading() {
-        return reading && !givenAway;
+        return reading && !takeoverRequested;
     }
 
     /** Sets a task that runs whenever reading resumes. Call only on the event loop. */
@@ -216,19 +216,19 @@ public final class RespConnection implements ClientConnection {
 
     @Override
     public boolean takeOver(Function<ByteConnection, ByteHandler> opener, Supplier<Client> client) {
-        givenAway = true;
-        socket.later(() -> whenTakenOver.accept(new Takeover(opener, client)));
+        takeoverRequested = true;
+        socket.runLater(() -> whenTakenOver.accept(new ConnectionTakeover(opener, client)));
         return true;
     }
 
     /** Sets the action that hands the connection over to another protocol's handler. Call only on the event loop. */
-    void whenTakenOver(Consumer<Takeover> action) {
+    void whenTakenOver(Consumer<ConnectionTakeover> action) {
         whenTakenOver = action;
     }
 
     /** Records that another protocol's handler owns the connection. Call only on the event loop. */
-    void leave() {
-        left = true;
+    void markHandedOver() {
+        isHandedOver = true;
     }
 
     /** Sends a push message, which is not a reply to a command. May be called from any thread. */
@@ -242,13 +242,13 @@ public final class RespConnection implements ClientConnection {
      * Closes the connection once all received commands are answered, so that the client connects to another node. May
      * be called from any thread.
      */
-    void sendAway() {
-        socket.run(whenSentAway);
+    void disconnectWhenAnswered() {
+        socket.runOnEventLoop(onDisconnectRequest);
     }
 
-    /** Sets the action that {@link #sendAway} runs. Call before the connection is published to other threads. */
-    void whenSentAway(Runnable action) {
-        whenSentAway = action;
+    /** Sets the action that {@link #disconnectWhenAnswered} runs. Call before the connection is published to other threads. */
+    void onDisconnectRequest(Runnable action) {
+        onDisconnectRequest = action;
     }
 
     /** Closes the connection immediately; unsent replies are lost. May be called from any thread. */
@@ -258,11 +258,11 @@ public final class RespConnection implements ClientConnection {
 
     @Override
     public void close() {
-        socket.run(() -> {
-            if (!lingering && !left && socket.isOpen()) {
+        socket.runOnEventLoop(() -> {
+            if (!lingering && !isHandedOver && socket.isOpen()) {
                 lingering = true;
                 updateReading();
-                socket.end();
+                socket.closeLingering();
             }
         });
     }

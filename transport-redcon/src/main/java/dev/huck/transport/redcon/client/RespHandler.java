@@ -4,8 +4,8 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Options;
 import dev.huck.raft.api.internal.SharedBudget;
 import dev.huck.transport.redcon.io.IoThreads;
-import dev.huck.transport.redcon.io.LongWork;
-import dev.huck.transport.redcon.io.Reason;
+import dev.huck.transport.redcon.io.LargeMessageExecutor;
+import dev.huck.transport.redcon.io.SocketErrors;
 import dev.huck.transport.redcon.resp.ProtocolException;
 import dev.huck.transport.redcon.resp.RequestDecoder;
 import io.netty.buffer.ByteBuf;
@@ -33,20 +33,20 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
      * A partial command that needs more memory than this is charged to the budget before the allocation; a smaller one
      * afterwards.
      */
-    private static final int LARGE = 256 << 10;
+    private static final int PREACCOUNT_THRESHOLD_BYTES = 256 << 10;
 
     /** How often to check whether a half-closed client is still connected. */
-    private static final long HALF_CLOSED_MILLIS = 100;
+    private static final long HALF_CLOSED_POLL_MILLIS = 100;
 
-    private final Conversation conversation;
+    private final RespDispatcher dispatcher;
     private final RespConnection connection;
-    private final Clients clients;
-    private final LongWork longWork;
+    private final ClientRegistry clients;
+    private final LargeMessageExecutor largeMessageExecutor;
     /** Creates the handler that replaces this handler when another protocol takes over the connection. */
-    private final Function<Takeover, ChannelHandler> successor;
+    private final Function<ConnectionTakeover, ChannelHandler> successor;
 
     private final RequestDecoder decoder;
-    private final long partialNanos;
+    private final long partialTimeoutNanos;
     private Runnable endOfBatch = () -> {};
 
     /** The bytes of input that are currently charged to the budget with {@link SharedBudget#account}. */
@@ -56,9 +56,9 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
      * Data that was read although reading was disabled: Netty's {@code epoll} reads everything once a client has half
      * closed. The data is processed when reading resumes.
      */
-    private final ArrayDeque<ByteBuf> early = new ArrayDeque<>();
+    private final ArrayDeque<ByteBuf> deferredInput = new ArrayDeque<>();
 
-    private int earlyBytes;
+    private int deferredBytes;
     /** The command that waits for the end of {@code CLIENT PAUSE}; null for none. */
     private @Nullable Command held;
 
@@ -73,41 +73,41 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
      * When the first bytes of the partial command arrived; 0 for none. The same timeout limits a refused transaction,
      * because a client that never ends the transaction would otherwise be refused forever.
      */
-    private long midwaySince;
+    private long partialSince;
 
     /**
-     * Whether a check of {@link #midwaySince} is scheduled. There is at most one check per timeout period, however busy
+     * Whether a check of {@link #partialSince} is scheduled. There is at most one check per timeout period, however busy
      * the client is.
      */
-    private boolean watched;
+    private boolean isTimeoutCheckScheduled;
 
     public RespHandler(
-            Conversation conversation,
-            Clients clients,
-            LongWork longWork,
+            RespDispatcher dispatcher,
+            ClientRegistry clients,
+            LargeMessageExecutor largeMessageExecutor,
             Options options,
-            Function<Takeover, ChannelHandler> successor) {
-        this.conversation = conversation;
-        this.connection = conversation.connection();
+            Function<ConnectionTakeover, ChannelHandler> successor) {
+        this.dispatcher = dispatcher;
+        this.connection = dispatcher.connection();
         this.clients = clients;
         this.successor = successor;
-        this.longWork = longWork;
+        this.largeMessageExecutor = largeMessageExecutor;
         this.decoder = new RequestDecoder(options.maxArguments(), options.maxCommandBytes());
-        this.partialNanos = options.partialCommandTimeout().toNanos();
+        this.partialTimeoutNanos = options.partialCommandTimeout().toNanos();
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        connection.whenSentAway(() -> {
-            if (!isOver() && conversation.isOnlyAnswered()) {
-                conversation.end(sink -> {});
-                conversation.flush();
+        connection.onDisconnectRequest(() -> {
+            if (!isDiscardingInput() && dispatcher.receivesOnlyReplies()) {
+                dispatcher.end(sink -> {});
+                dispatcher.flush();
             }
         });
         connection.whenUnpaused(() -> unpause(context));
         clients.add(connection);
         endOfBatch = () -> endBatch(context);
-        connection.whenReading(() -> takeEarly(context));
+        connection.whenReading(() -> processDeferredInput(context));
         connection.whenTakenOver(takeover -> handOver(context, takeover));
     }
 
@@ -118,20 +118,20 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
             endBatch(context); // Gives the engine a chance to pause reading.
         }
         reads++;
-        if (isOver() || connection.reading()) {
-            takeAndRelease(context, in);
+        if (isDiscardingInput() || connection.reading()) {
+            processAndRelease(context, in);
         } else {
-            early.add(in);
-            earlyBytes += in.readableBytes();
-            account(decoder.held());
+            deferredInput.add(in);
+            deferredBytes += in.readableBytes();
+            account(decoder.heldBytes());
         }
     }
 
-    private void takeAndRelease(ChannelHandlerContext context, ByteBuf in) {
+    private void processAndRelease(ChannelHandlerContext context, ByteBuf in) {
         try {
-            if (!isOver()) {
-                connection.socket().active();
-                take(context, in);
+            if (!isDiscardingInput()) {
+                connection.socket().markActive();
+                decodeAndDispatch(context, in);
             }
         } finally {
             in.release();
@@ -139,45 +139,45 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** Whether further data is discarded. */
-    private boolean isOver() {
-        return conversation.ended() || connection.stopped();
+    private boolean isDiscardingInput() {
+        return dispatcher.ended() || connection.stopped();
     }
 
     /** Processes the deferred input after reading has resumed. */
-    private void takeEarly(ChannelHandlerContext context) {
-        while (!early.isEmpty() && connection.reading()) {
-            ByteBuf in = early.remove();
-            earlyBytes -= in.readableBytes();
-            takeAndRelease(context, in);
+    private void processDeferredInput(ChannelHandlerContext context) {
+        while (!deferredInput.isEmpty() && connection.reading()) {
+            ByteBuf in = deferredInput.remove();
+            deferredBytes -= in.readableBytes();
+            processAndRelease(context, in);
             endBatch(context);
         }
-        if (early.isEmpty() && held == null && inputEnded) {
+        if (deferredInput.isEmpty() && held == null && inputEnded) {
             inputEnded = false;
             endInput(context);
         }
     }
 
-    private void take(ChannelHandlerContext context, ByteBuf in) {
-        int needed = decoder.heldWith(in.readableBytes());
-        if (needed > LARGE && !account(needed)) {
+    private void decodeAndDispatch(ChannelHandlerContext context, ByteBuf in) {
+        int needed = decoder.heldBytesWith(in.readableBytes());
+        if (needed > PREACCOUNT_THRESHOLD_BYTES && !account(needed)) {
             return;
         }
-        if (decoder.needsLongArray(in.readableBytes())) {
-            makeRoom(context, in);
+        if (decoder.needsLargeArray(in.readableBytes())) {
+            growBufferOffThread(context, in);
             return;
         }
         decoder.append(in);
         try {
             Command command = next();
-            while (command != null && !isHeld(context, command)) {
-                conversation.take(command);
-                if (!conversation.transaction().isOpen()) {
-                    midwaySince = 0;
+            while (command != null && !holdIfPaused(context, command)) {
+                dispatcher.dispatch(command);
+                if (!dispatcher.transaction().isOpen()) {
+                    partialSince = 0;
                 }
-                command = goesOn() ? next() : null;
+                command = shouldContinue() ? next() : null;
             }
             decoder.trim();
-            account(decoder.held());
+            account(decoder.heldBytes());
         } catch (ProtocolException e) {
             log.debug("closing client {}: its input is not valid RESP", connection.remote());
             end(e.reply());
@@ -185,13 +185,13 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** Holds back a command, and all input after it, if {@code CLIENT PAUSE} applies to the command. */
-    private boolean isHeld(ChannelHandlerContext context, Command command) {
-        long left = clients.pause().left(conversation, command);
+    private boolean holdIfPaused(ChannelHandlerContext context, Command command) {
+        long left = clients.pause().remainingNanos(dispatcher, command);
         if (left <= 0) {
             return false;
         }
         held = command;
-        putBack(decoder.takeRest());
+        pushBack(decoder.takeRemaining());
         connection.paused(true);
         context.executor().schedule(() -> unpause(context), left, TimeUnit.NANOSECONDS);
         return true;
@@ -203,15 +203,15 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
             return;
         }
         held = null;
-        if (!isHeld(context, command)) { // The pause may have been extended.
-            conversation.take(command);
+        if (!holdIfPaused(context, command)) { // The pause may have been extended.
+            dispatcher.dispatch(command);
             connection.paused(false);
             endBatch(context);
         }
     }
 
     private @Nullable Command next() throws ProtocolException {
-        decoder.onlyShort(!conversation.isLoggedIn());
+        decoder.unauthenticated(!dispatcher.isLoggedIn());
         return decoder.next();
     }
 
@@ -219,21 +219,21 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
      * Whether to decode the next command. The engine may pause reading in the middle of a socket read; the remaining
      * input is then deferred.
      */
-    private boolean goesOn() {
-        if (conversation.ended()) {
+    private boolean shouldContinue() {
+        if (dispatcher.ended()) {
             return false;
         }
         boolean reading = connection.reading();
         if (!reading) {
-            putBack(decoder.takeRest());
+            pushBack(decoder.takeRemaining());
         }
         return reading;
     }
 
-    private void putBack(byte[] bytes) {
+    private void pushBack(byte[] bytes) {
         if (bytes.length > 0) {
-            early.addFirst(Unpooled.wrappedBuffer(bytes));
-            earlyBytes += bytes.length;
+            deferredInput.addFirst(Unpooled.wrappedBuffer(bytes));
+            deferredBytes += bytes.length;
         }
     }
 
@@ -241,18 +241,18 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
      * Hands the connection over to another protocol's handler, together with all bytes not yet decoded. Replies that
      * were already flushed are sent before any output of the new handler.
      */
-    private void handOver(ChannelHandlerContext context, Takeover takeover) {
-        if (isOver()) {
+    private void handOver(ChannelHandlerContext context, ConnectionTakeover takeover) {
+        if (isDiscardingInput()) {
             connection.close(); // The client has disconnected meanwhile, or this node is stopping.
             return;
         }
-        putBack(decoder.takeRest());
-        List<ByteBuf> rest = List.copyOf(early);
-        early.clear();
-        forget();
-        connection.leave();
+        pushBack(decoder.takeRemaining());
+        List<ByteBuf> rest = List.copyOf(deferredInput);
+        deferredInput.clear();
+        discardInput();
+        connection.markHandedOver();
         clients.remove(connection);
-        conversation.closed();
+        dispatcher.closed();
         context.pipeline().addLast(successor.apply(takeover));
         rest.forEach(context::fireChannelRead);
         if (inputEnded) {
@@ -262,12 +262,12 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** Allocates memory for a long command on another thread, and then processes the pending data. */
-    private void makeRoom(ChannelHandlerContext context, ByteBuf in) {
-        early.addFirst(in.retain());
-        earlyBytes += in.readableBytes();
+    private void growBufferOffThread(ChannelHandlerContext context, ByteBuf in) {
+        deferredInput.addFirst(in.retain());
+        deferredBytes += in.readableBytes();
         connection.allocating(true);
-        longWork.run(context, decoder.copyWithRoomFor(in.readableBytes()), room -> {
-            if (!isOver()) {
+        largeMessageExecutor.run(context, decoder.copyWithCapacityFor(in.readableBytes()), room -> {
+            if (!isDiscardingInput()) {
                 decoder.moveTo(room);
             }
             connection.allocating(false);
@@ -278,11 +278,11 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
      * Charges the partial command and the deferred input to the memory budget. If the budget is exceeded, disconnects
      * the client and returns false.
      */
-    private boolean account(int half) {
-        int held = half + earlyBytes;
-        boolean fits = clients.input().account(accounted, held);
+    private boolean account(int partialBytes) {
+        int held = partialBytes + deferredBytes;
+        boolean fits = clients.inputBudget().account(accounted, held);
         accounted = held;
-        connection.info().half(held);
+        connection.info().partialCommandBytes(held);
         if (!fits) {
             log.warn("closing client {}: partially received commands use too much memory", connection.remote());
             end("BUSY partially received commands use too much memory (--memory-budget); try again later");
@@ -291,18 +291,18 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     }
 
     private void end(String error) {
-        conversation.end(sink -> sink.error(error));
-        forget();
+        dispatcher.end(sink -> sink.error(error));
+        discardInput();
     }
 
     /** Discards the partial command and the deferred input, and releases their memory budget. */
-    private void forget() {
+    private void discardInput() {
         decoder.clear();
         held = null;
-        early.forEach(ByteBuf::release);
-        early.clear();
-        earlyBytes = 0;
-        clients.input().account(accounted, 0);
+        deferredInput.forEach(ByteBuf::release);
+        deferredInput.clear();
+        deferredBytes = 0;
+        clients.inputBudget().account(accounted, 0);
         accounted = 0;
     }
 
@@ -313,42 +313,43 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
         context.channel().eventLoop().execute(endOfBatch);
-        if (midwaySince == 0 && (decoder.midway() || conversation.transaction().isOpen())) {
-            midwaySince = System.nanoTime();
-            watchMidway(context, partialNanos);
+        if (partialSince == 0
+                && (decoder.hasPartialCommand() || dispatcher.transaction().isOpen())) {
+            partialSince = System.nanoTime();
+            schedulePartialTimeout(context, partialTimeoutNanos);
         }
     }
 
     private void endBatch(ChannelHandlerContext context) {
         reads = 0;
         try {
-            conversation.flush();
+            dispatcher.flush();
         } catch (RuntimeException | Error e) {
             exceptionCaught(context, e); // Netty would swallow an exception thrown by a task.
         }
     }
 
-    private void watchMidway(ChannelHandlerContext context, long nanos) {
-        if (!watched && partialNanos > 0) {
-            watched = true;
-            context.executor().schedule(() -> midway(context), nanos, TimeUnit.NANOSECONDS);
+    private void schedulePartialTimeout(ChannelHandlerContext context, long nanos) {
+        if (!isTimeoutCheckScheduled && partialTimeoutNanos > 0) {
+            isTimeoutCheckScheduled = true;
+            context.executor().schedule(() -> checkPartialTimeout(context), nanos, TimeUnit.NANOSECONDS);
         }
     }
 
-    private void midway(ChannelHandlerContext context) {
-        watched = false;
-        if (midwaySince == 0 || conversation.ended()) {
+    private void checkPartialTimeout(ChannelHandlerContext context) {
+        isTimeoutCheckScheduled = false;
+        if (partialSince == 0 || dispatcher.ended()) {
             return;
         }
         long now = System.nanoTime();
         // Time during which the server had paused reading does not count towards the timeout.
-        long since = Math.max(midwaySince - now, connection.info().readingChangedNanos() - now);
-        long left = connection.reading() ? partialNanos + since : partialNanos;
+        long since = Math.max(partialSince - now, connection.info().readingChangedNanos() - now);
+        long left = connection.reading() ? partialTimeoutNanos + since : partialTimeoutNanos;
         if (left <= 0) {
             log.debug("closing client {}: its command or transaction was not completed in time", connection.remote());
             context.close();
         } else {
-            watchMidway(context, left);
+            schedulePartialTimeout(context, left);
         }
     }
 
@@ -361,7 +362,7 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
-            if (early.isEmpty() && held == null) {
+            if (deferredInput.isEmpty() && held == null) {
                 endInput(context);
             } else {
                 inputEnded = true;
@@ -374,34 +375,34 @@ public final class RespHandler extends ChannelInboundHandlerAdapter {
             context.close();
             return;
         }
-        conversation.inputEnded();
-        if (!conversation.ended()) {
+        dispatcher.inputEnded();
+        if (!dispatcher.ended()) {
             // The client may wait for replies, as {@code printf … | nc} does.
-            conversation.end(sink -> {});
-            conversation.flush();
+            dispatcher.end(sink -> {});
+            dispatcher.flush();
         }
         watchHalfClosed(context);
     }
 
     private static void watchHalfClosed(ChannelHandlerContext context) {
-        if (IoThreads.isGone(context.channel())) {
+        if (IoThreads.isClosedByKernel(context.channel())) {
             context.close();
         } else if (context.channel().isOpen()) {
-            context.executor().schedule(() -> watchHalfClosed(context), HALF_CLOSED_MILLIS, TimeUnit.MILLISECONDS);
+            context.executor().schedule(() -> watchHalfClosed(context), HALF_CLOSED_POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         clients.remove(connection);
-        forget();
-        conversation.closed();
+        discardInput();
+        dispatcher.closed();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, @Nullable Throwable cause) {
-        if (Reason.isTheSystems(cause)) {
-            log.debug("client {} has disconnected: {}", connection.remote(), Reason.of(cause));
+        if (SocketErrors.isConnectionError(cause)) {
+            log.debug("client {} has disconnected: {}", connection.remote(), SocketErrors.describe(cause));
         } else {
             log.error("closing client {}", connection.remote(), cause);
         }

@@ -26,22 +26,22 @@ public final class TransportCommands {
      * The flags of most connection commands: allowed before authentication, while data is being loaded, and beyond the
      * connection limit.
      */
-    private static final String[] ANY_TIME = {
+    private static final String[] CONNECTION_FLAGS = {
         "noscript", "loading", "stale", "fast", "no_auth", "allow_busy", "while_full"
     };
 
-    private static final String[] ALWAYS = Stream.concat(
-                    Stream.of(ANY_TIME), Stream.of("while_subscribed", "never_queued"))
+    private static final String[] ALWAYS_ALLOWED_FLAGS = Stream.concat(
+                    Stream.of(CONNECTION_FLAGS), Stream.of("while_subscribed", "never_queued"))
             .toArray(String[]::new);
 
-    private final CommandRegistry<Handler> commands;
-    private final HttpGuard http = new HttpGuard();
+    private final CommandRegistry<TransportCommandHandler> commands;
+    private final HttpRequestGuard http = new HttpRequestGuard();
     private final BooleanSupplier leads;
 
     /** Handles a command that the transport answers itself. */
     @FunctionalInterface
-    interface Handler {
-        void run(Conversation conversation, Command command);
+    interface TransportCommandHandler {
+        void run(RespDispatcher dispatcher, Command command);
     }
 
     /**
@@ -49,19 +49,19 @@ public final class TransportCommands {
      *
      * @param leads whether this node leads
      */
-    public TransportCommands(Clients clients, BooleanSupplier leads) {
+    public TransportCommands(ClientRegistry clients, BooleanSupplier leads) {
         this.leads = leads;
-        CommandRegistry.Builder<Handler> table =
-                CommandRegistry.builder(respond -> (conversation, command) -> conversation.reply(respond::accept));
+        CommandRegistry.Builder<TransportCommandHandler> table =
+                CommandRegistry.builder(respond -> (dispatcher, command) -> dispatcher.reply(respond::accept));
         table.group("connection", "@connection");
         declare(table);
-        new ClientCommand(clients).declare(table);
+        new ClientSubcommands(clients).declare(table);
         this.commands = table.build();
     }
 
-    private void declare(CommandRegistry.Builder<Handler> table) {
+    private void declare(CommandRegistry.Builder<TransportCommandHandler> table) {
         table.add(
-                CommandSpec.of("hello", atLeast(0), ANY_TIME)
+                CommandSpec.of("hello", atLeast(0), CONNECTION_FLAGS)
                         .help(
                                 "Starts a connection and selects the protocol version.",
                                 "[protover]",
@@ -69,18 +69,19 @@ public final class TransportCommands {
                                 "[SETNAME clientname]"),
                 this::hello);
         table.add(
-                CommandSpec.of("auth", atLeast(1), ANY_TIME)
+                CommandSpec.of("auth", atLeast(1), CONNECTION_FLAGS)
                         .help("Authenticates the client.", "[username]", "password"),
                 TransportCommands::auth);
         table.add(
                 CommandSpec.of("select", arity(1), "loading", "stale", "fast").help("Selects a database.", "index"),
                 TransportCommands::select);
         table.add(
-                CommandSpec.of("reset", arity(0), ALWAYS).help("Resets the connection to its initial state."),
-                (conversation, command) -> conversation.reset());
+                CommandSpec.of("reset", arity(0), ALWAYS_ALLOWED_FLAGS)
+                        .help("Resets the connection to its initial state."),
+                (dispatcher, command) -> dispatcher.reset());
         table.add(
-                CommandSpec.of("quit", atLeast(0), ALWAYS).help("Closes the connection."),
-                (conversation, command) -> conversation.end(ReplySink::ok));
+                CommandSpec.of("quit", atLeast(0), ALWAYS_ALLOWED_FLAGS).help("Closes the connection."),
+                (dispatcher, command) -> dispatcher.end(ReplySink::ok));
     }
 
     /** Returns the descriptions of the transport's commands, for {@code COMMAND}. */
@@ -106,34 +107,34 @@ public final class TransportCommands {
      *
      * @return false if the command must be submitted to the engine
      */
-    boolean answer(Conversation conversation, Command command) {
+    boolean tryHandle(RespDispatcher dispatcher, Command command) {
         if (http.isRequest(command)) {
-            http.refused(conversation.connection().remote());
-            conversation.abort();
+            http.logRefusal(dispatcher.connection().remote());
+            dispatcher.abort();
             return true;
         }
-        RefusedTransaction refused = conversation.transaction();
-        if (!(refused.isOpen() && isNeverQueued(command)) && refused.answer(conversation, command)) {
+        RefusedTransaction refused = dispatcher.transaction();
+        if (!(refused.isOpen() && isNeverQueued(command)) && refused.answer(dispatcher, command)) {
             return true;
         }
         try {
-            Handler handler = commands.find(command);
-            if (handler == null || conversation.isCollected(command)) {
+            TransportCommandHandler handler = commands.find(command);
+            if (handler == null || dispatcher.isQueuedInTransaction(command)) {
                 return false;
             }
-            conversation.check(command);
-            handler.run(conversation, command);
+            dispatcher.checkPermission(command);
+            handler.run(dispatcher, command);
         } catch (CommandException e) {
-            if (conversation.isCollected(command)) {
+            if (dispatcher.isQueuedInTransaction(command)) {
                 return false; // Submit the invalid command to the engine, so that the transaction fails too.
             }
-            conversation.error(String.valueOf(e.getMessage()));
+            dispatcher.error(String.valueOf(e.getMessage()));
         }
         return true;
     }
 
-    private void hello(Conversation conversation, Command command) {
-        int protocol = command.count() == 0 ? conversation.info().protocol() : protocol(command);
+    private void hello(RespDispatcher dispatcher, Command command) {
+        int protocol = command.count() == 0 ? dispatcher.info().protocol() : protocol(command);
         String name = null;
         int auth = -1;
         for (int i = 1; i < command.count(); i++) {
@@ -143,23 +144,23 @@ public final class TransportCommands {
                 i += 2;
             } else if (command.is(i, "setname") && more >= 1) {
                 i++;
-                name = ClientCommand.printable(command, i, "Client names");
+                name = ClientSubcommands.printable(command, i, "Client names");
             } else {
                 throw new CommandException("ERR Syntax error in HELLO option '" + command.string(i) + "'");
             }
         }
         if (auth >= 0) {
-            conversation.login(command.string(auth), command.bytes(auth + 1));
-        } else if (!conversation.isLoggedIn()) {
+            dispatcher.login(command.string(auth), command.bytes(auth + 1));
+        } else if (!dispatcher.isLoggedIn()) {
             throw new CommandException(HELLO_NEEDS_LOGIN);
         }
         if (name != null) {
-            conversation.info().name(name);
+            dispatcher.info().name(name);
         }
-        conversation.info().protocol(protocol);
-        conversation.reply(sink -> {
-            conversation.connection().buffer().resp3(protocol == 3);
-            greet(sink, protocol, conversation.connection().id(), leads.getAsBoolean());
+        dispatcher.info().protocol(protocol);
+        dispatcher.reply(sink -> {
+            dispatcher.connection().buffer().resp3(protocol == 3);
+            writeHelloReply(sink, protocol, dispatcher.connection().id(), leads.getAsBoolean());
         });
     }
 
@@ -176,7 +177,7 @@ public final class TransportCommands {
         return (int) version;
     }
 
-    private static void greet(ReplySink sink, int protocol, long id, boolean leads) {
+    private static void writeHelloReply(ReplySink sink, int protocol, long id, boolean leads) {
         sink.map(7);
         sink.text("server");
         sink.text("redis");
@@ -194,22 +195,22 @@ public final class TransportCommands {
         sink.array(0);
     }
 
-    private static void auth(Conversation conversation, Command command) {
+    private static void auth(RespDispatcher dispatcher, Command command) {
         if (command.count() > 2) {
             throw CommandException.syntax();
         }
-        conversation.login(command.count() == 1 ? null : command.string(0), command.bytes(command.count() - 1));
-        conversation.reply(ReplySink::ok);
+        dispatcher.login(command.count() == 1 ? null : command.string(0), command.bytes(command.count() - 1));
+        dispatcher.reply(ReplySink::ok);
     }
 
-    private static void select(Conversation conversation, Command command) {
+    private static void select(RespDispatcher dispatcher, Command command) {
         long index = command.integer(0);
         if (index < Integer.MIN_VALUE || index > Integer.MAX_VALUE) {
             throw new CommandException("ERR value is out of range, value must between -2147483648 and 2147483647");
         }
-        if (!conversation.select((int) index)) {
+        if (!dispatcher.select((int) index)) {
             throw new CommandException("ERR DB index is out of range");
         }
-        conversation.reply(ReplySink::ok);
+        dispatcher.reply(ReplySink::ok);
     }
 }

@@ -27,11 +27,11 @@ public final class ClientSocket {
     private static final AttributeKey<ClientSocket> KEY = AttributeKey.valueOf(ClientSocket.class, "client");
 
     /** How long a stopping node waits for a client to close its side, which most clients do at once. */
-    private static final long LEAVING_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long CLOSE_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final SocketChannel channel;
     private final String remote;
-    private final Outbox outbox;
+    private final ClientOutputBuffer outbox;
     /** Used only on the event loop. */
     private BooleanSupplier busy = () -> false;
 
@@ -42,10 +42,10 @@ public final class ClientSocket {
      *
      * @param budget the memory budget for the unread replies of all clients
      */
-    public ClientSocket(SocketChannel channel, Options options, Unread budget) {
+    public ClientSocket(SocketChannel channel, Options options, OutputBudget budget) {
         this.channel = channel;
-        this.remote = text(channel.remoteAddress());
-        this.outbox = new Outbox(this, channel, options.maxOutputBytes(), budget);
+        this.remote = formatAddress(channel.remoteAddress());
+        this.outbox = new ClientOutputBuffer(this, channel, options.maxOutputBytes(), budget);
         channel.attr(KEY).set(this);
         long idle = options.idleTimeout().toNanos();
         if (idle > 0) {
@@ -58,7 +58,7 @@ public final class ClientSocket {
         return channel.attr(KEY).get();
     }
 
-    public static String text(@Nullable InetSocketAddress address) {
+    public static String formatAddress(@Nullable InetSocketAddress address) {
         return address == null ? "?" : NetUtil.toSocketAddressString(address);
     }
 
@@ -71,7 +71,7 @@ public final class ClientSocket {
     }
 
     public String local() {
-        return text(channel.localAddress());
+        return formatAddress(channel.localAddress());
     }
 
     public boolean isOpen() {
@@ -90,7 +90,7 @@ public final class ClientSocket {
         }
     }
 
-    public Outbox outbox() {
+    public ClientOutputBuffer outbox() {
         return outbox;
     }
 
@@ -103,7 +103,7 @@ public final class ClientSocket {
     }
 
     /** Records that the client has sent or received data, which restarts the idle timeout. */
-    public void active() {
+    public void markActive() {
         active = System.nanoTime();
     }
 
@@ -126,7 +126,7 @@ public final class ClientSocket {
     }
 
     /** Starts or stops reading. Call only on the event loop. */
-    public void read(boolean value) {
+    public void setReading(boolean value) {
         // Netty's epoll channel no longer watches a half-closed connection, and would close it here.
         if (!channel.isInputShutdown()) {
             channel.config().setAutoRead(value);
@@ -135,7 +135,7 @@ public final class ClientSocket {
 
     /** Sends a push message between two batches of replies. May be called from any thread. */
     public void push(ByteBuf message) {
-        run(() -> {
+        runOnEventLoop(() -> {
             outbox.drain();
             channel.writeAndFlush(message);
         });
@@ -147,7 +147,7 @@ public final class ClientSocket {
      */
     public void closeUnconfirmedAfter(Duration limit) {
         if (channel instanceof EpollSocketChannel) {
-            run(() -> {
+            runOnEventLoop(() -> {
                 if (channel.isOpen()) {
                     channel.config().setOption(EpollChannelOption.TCP_USER_TIMEOUT, (int) limit.toMillis());
                 }
@@ -166,41 +166,41 @@ public final class ClientSocket {
      * reconnect after an orderly close. May be called from any thread.
      */
     public void closeWhenSent() {
-        run(() -> {
+        runOnEventLoop(() -> {
             outbox.drain();
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(sent -> {
-                read(true);
-                Farewell.endOutput(channel);
-                closeOnceLeft(System.nanoTime());
+                setReading(true);
+                LingeringClose.shutdownOutput(channel);
+                closeWhenClientCloses(System.nanoTime());
             });
         });
     }
 
-    private void closeOnceLeft(long since) {
-        if (!channel.isOpen() || channel.isInputShutdown() || System.nanoTime() - since > LEAVING_NANOS) {
+    private void closeWhenClientCloses(long since) {
+        if (!channel.isOpen() || channel.isInputShutdown() || System.nanoTime() - since > CLOSE_WAIT_NANOS) {
             channel.close();
         } else {
-            channel.eventLoop().schedule(() -> closeOnceLeft(since), 5, TimeUnit.MILLISECONDS);
+            channel.eventLoop().schedule(() -> closeWhenClientCloses(since), 5, TimeUnit.MILLISECONDS);
         }
     }
 
-    /** Sends the pending output, then closes the connection as {@link Farewell} does. Call only on the event loop. */
-    public void end() {
+    /** Sends the pending output, then closes the connection as {@link LingeringClose} does. Call only on the event loop. */
+    public void closeLingering() {
         outbox.drain();
-        Farewell.say(channel, Unpooled.EMPTY_BUFFER);
+        LingeringClose.sendAndClose(channel, Unpooled.EMPTY_BUFFER);
     }
 
     /** Runs a task on the event loop; immediately if called on the event loop. */
-    public void run(Runnable task) {
+    public void runOnEventLoop(Runnable task) {
         if (channel.eventLoop().inEventLoop()) {
             task.run();
         } else {
-            later(task);
+            runLater(task);
         }
     }
 
     /** Queues a task on the event loop, to run after the loop's current work. */
-    public void later(Runnable task) {
+    public void runLater(Runnable task) {
         try {
             channel.eventLoop().execute(task);
         } catch (RejectedExecutionException e) {

@@ -29,9 +29,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public record IoThreads(
         EventLoopGroup group, Class<? extends ServerSocketChannel> server, Class<? extends SocketChannel> client) {
-    private static final int MOST = 2;
+    private static final int MAX_THREADS = 2;
     /** The number of Linux's socket state {@code TCP_CLOSE}. */
-    private static final int CLOSED = 7;
+    private static final int TCP_CLOSE = 7;
 
     public static IoThreads open() {
         return open(isNetty41());
@@ -44,7 +44,7 @@ public record IoThreads(
      */
     public static IoThreads open(boolean netty41) {
         boolean epoll = Epoll.isAvailable();
-        int count = Math.max(1, Math.min(MOST, Runtime.getRuntime().availableProcessors() / 2));
+        int count = Math.max(1, Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors() / 2));
         EventLoopGroup group = netty41 ? Netty41.group(epoll, count) : Netty42.group(epoll, count);
         return epoll
                 ? new IoThreads(group, EpollServerSocketChannel.class, EpollSocketChannel.class)
@@ -64,14 +64,16 @@ public record IoThreads(
     private static final class Netty42 {
         static EventLoopGroup group(boolean epoll, int count) {
             return new MultiThreadIoEventLoopGroup(
-                    count, named(), epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
+                    count, threadFactory(), epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
         }
     }
 
     private static final class Netty41 {
         @SuppressWarnings("deprecation") // deprecated in 4.2
         static EventLoopGroup group(boolean epoll, int count) {
-            return epoll ? new EpollEventLoopGroup(count, named()) : new NioEventLoopGroup(count, named());
+            return epoll
+                    ? new EpollEventLoopGroup(count, threadFactory())
+                    : new NioEventLoopGroup(count, threadFactory());
         }
     }
 
@@ -79,13 +81,13 @@ public record IoThreads(
      * Whether the operating system has closed a connection. Netty's native channels do not report this after the client
      * has half closed, and their thread is then woken repeatedly until something is written.
      */
-    public static boolean isGone(Channel channel) {
+    public static boolean isClosedByKernel(Channel channel) {
         return channel instanceof EpollSocketChannel socket
                 && socket.isOpen()
-                && socket.tcpInfo().state() == CLOSED;
+                && socket.tcpInfo().state() == TCP_CLOSE;
     }
 
-    private static ThreadFactory named() {
+    private static ThreadFactory threadFactory() {
         AtomicInteger number = new AtomicInteger();
         return task -> {
             Thread thread = new FastThreadLocalThread(task, "huck-io-" + number.incrementAndGet());

@@ -42,77 +42,77 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerLink {
     private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
-    private static final int CONNECT_MILLIS = 2000;
-    private static final long FIRST_RETRY = TimeUnit.MILLISECONDS.toNanos(50);
-    private static final long LAST_RETRY = TimeUnit.SECONDS.toNanos(1);
+    private static final int CONNECT_TIMEOUT_MILLIS = 2000;
+    private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
      * The maximum number of immediate reconnects after the peer closes the connection. One is not enough: a dying
      * process may still accept a connection, and a failed attempt is repeated without the secret.
      */
-    private static final int PROBES = 4;
+    private static final int MAX_PROBES = 4;
 
     /**
      * Without an acknowledgement for this long, the peer is considered gone. Several times the usual acknowledgement
      * interval.
      */
-    public static final long SILENCE = TimeUnit.SECONDS.toNanos(5);
+    public static final long ACK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
      * The shorter acknowledgement timeout that applies if the peer connects from a host other than the one this link is
      * connected to.
      */
-    private static final long SILENCE_ELSEWHERE = TimeUnit.SECONDS.toNanos(2);
+    private static final long MOVED_PEER_ACK_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private static final WriteBufferWaterMark AHEAD = new WriteBufferWaterMark(64 << 10, 256 << 10);
+    private static final WriteBufferWaterMark WRITE_WATER_MARK = new WriteBufferWaterMark(64 << 10, 256 << 10);
 
     /**
      * Short frames are combined, and long frames split, into chunks of this size, so that a long frame is never copied
      * as a whole.
      */
-    private static final int PIECE = 64 << 10;
+    private static final int CHUNK_BYTES = 64 << 10;
 
     private final String address;
     private final EventLoop loop;
-    private final Class<? extends SocketChannel> kind;
+    private final Class<? extends SocketChannel> channelType;
     private final @Nullable InetAddress from;
-    private final Resolver resolver;
-    private final long silence;
-    private final boolean tells;
-    private final Way way;
+    private final HostResolver resolver;
+    private final long ackTimeoutNanos;
+    private final boolean logsReachability;
+    private final PeerHandshakeSettings handshake;
     private final Runnable unreachable;
-    private final LaneQueue queue = new LaneQueue();
+    private final PeerSendQueue queue = new PeerSendQueue();
     private final AtomicBoolean draining = new AtomicBoolean();
     private final Runnable drain = this::drain;
 
     // The following fields are only used by the event loop.
-    private @Nullable Search search;
+    private @Nullable HappyEyeballsConnector connector;
 
     private boolean closed;
     private @Nullable Channel channel;
 
     /** Whether the current or next connection authenticates with the peer secret. */
-    private boolean proves;
+    private boolean usesSecret;
 
     /** The peer's host name and port; null before the first attempt, or if the peer's address is an IP literal. */
     private @Nullable HostPort name;
 
     /** The host from which the peer last connected. */
-    private @Nullable InetAddress speaksFrom;
+    private @Nullable InetAddress lastSourceHost;
 
     /** The address of the last connection that was closed because the peer sent no acknowledgement. */
-    private @Nullable SocketAddress silent;
+    private @Nullable SocketAddress unresponsiveAddress;
 
     /** The frame that has been partially written. */
-    private @Nullable Frame frame;
+    private @Nullable OutboundFrame frame;
 
     private long retryAt = System.nanoTime();
-    private long retryAfter = FIRST_RETRY;
+    private long backoffNanos = MIN_BACKOFF_NANOS;
 
     /** Whether the current outage has been logged. */
-    private boolean outage;
+    private boolean isOutageLogged;
     /** How many more immediate reconnects may be made to find out whether the peer is alive. */
-    private int probes;
+    private int probesLeft;
 
     /** When the first frame after the last acknowledgement was sent; 0 for none. */
     private long waitingSince;
@@ -122,35 +122,35 @@ public final class PeerLink {
      *
      * @param address host:port of the peer
      * @param from the local address from which to connect; null to let the operating system choose
-     * @param silence nanoseconds without an acknowledgement after which the peer is considered gone
-     * @param tells whether to log when the peer becomes unreachable and when it returns
-     * @param way the TLS and authentication steps between connecting and the first frame
+     * @param ackTimeoutNanos nanoseconds without an acknowledgement after which the peer is considered gone
+     * @param logsReachability whether to log when the peer becomes unreachable and when it returns
+     * @param handshake the TLS and authentication steps between connecting and the first frame
      * @param unreachable runs whenever an attempt to connect has failed
      */
     public PeerLink(
             String address,
             EventLoop loop,
-            Class<? extends SocketChannel> kind,
+            Class<? extends SocketChannel> channelType,
             @Nullable InetAddress from,
-            Resolver resolver,
-            long silence,
-            boolean tells,
-            Way way,
+            HostResolver resolver,
+            long ackTimeoutNanos,
+            boolean logsReachability,
+            PeerHandshakeSettings handshake,
             Runnable unreachable) {
         this.address = address;
         this.loop = loop;
-        this.kind = kind;
+        this.channelType = channelType;
         this.from = from;
         this.resolver = resolver;
-        this.silence = silence;
-        this.tells = tells;
-        this.way = way;
+        this.ackTimeoutNanos = ackTimeoutNanos;
+        this.logsReachability = logsReachability;
+        this.handshake = handshake;
         this.unreachable = unreachable;
-        this.proves = way.canProve();
+        this.usesSecret = handshake.hasSecret();
     }
 
     /** Queues a frame, or drops it if its lane is full. May be called from any thread. */
-    public void send(Lane lane, Frame frame) {
+    public void send(Lane lane, OutboundFrame frame) {
         if (queue.offer(lane, frame) && !draining.getAndSet(true)) {
             execute(drain);
         }
@@ -162,14 +162,14 @@ public final class PeerLink {
      */
     public void heardFrom(InetAddress host) {
         execute(() -> {
-            boolean moved = !host.equals(speaksFrom);
-            speaksFrom = host;
+            boolean moved = !host.equals(lastSourceHost);
+            lastSourceHost = host;
             if (channel == null) {
                 retryAt = System.nanoTime();
             }
-            InetSocketAddress place = moved ? placeOfLastResort() : null;
-            if (search != null && place != null) {
-                search.also(place);
+            InetSocketAddress place = moved ? fallbackAddress() : null;
+            if (connector != null && place != null) {
+                connector.tryNext(place);
             }
         });
     }
@@ -198,9 +198,9 @@ public final class PeerLink {
         draining.set(false); // before polling, so that later frames schedule their own drain
         if (channel != null) {
             write(channel);
-        } else if (closed || (search == null && System.nanoTime() - retryAt < 0)) {
+        } else if (closed || (connector == null && System.nanoTime() - retryAt < 0)) {
             queue.clear();
-        } else if (search == null) {
+        } else if (connector == null) {
             connect();
         }
     }
@@ -208,26 +208,30 @@ public final class PeerLink {
     private void connect() {
         HostPort wanted;
         try {
-            wanted = Resolver.parse(address);
+            wanted = HostResolver.parse(address);
         } catch (IllegalArgumentException e) {
-            down(String.valueOf(e.getMessage()));
+            onDisconnected(String.valueOf(e.getMessage()));
             return;
         }
-        name = Resolver.isLiteral(wanted) ? null : wanted;
-        Search begun = new Search(loop, this::connect, this::up, this::failed);
-        search = begun;
-        begun.begin(placeOfLastResort());
+        name = HostResolver.isLiteral(wanted) ? null : wanted;
+        HappyEyeballsConnector begun =
+                new HappyEyeballsConnector(loop, this::connect, this::onConnected, this::onConnectFailed);
+        connector = begun;
+        begun.begin(fallbackAddress());
         resolver.resolve(
-                wanted, loop, places -> begun.among(inOrder(places), "the name '" + wanted.host() + "' is not known"));
+                wanted,
+                loop,
+                places -> begun.setCandidates(
+                        candidateAddresses(places), "the name '" + wanted.host() + "' is not known"));
     }
 
-    private List<InetSocketAddress> inOrder(List<InetSocketAddress> named) {
+    private List<InetSocketAddress> candidateAddresses(List<InetSocketAddress> named) {
         List<InetSocketAddress> places = new ArrayList<>(named);
-        InetSocketAddress last = placeOfLastResort();
+        InetSocketAddress last = fallbackAddress();
         if (last != null && !places.contains(last)) {
             places.add(last);
         }
-        places.sort(Comparator.comparing(place -> place.equals(silent)));
+        places.sort(Comparator.comparing(place -> place.equals(unresponsiveAddress)));
         return places;
     }
 
@@ -235,34 +239,34 @@ public final class PeerLink {
      * Returns the peer's port at the host from which the peer last connected; null if that is unknown or the peer has
      * no host name.
      */
-    private @Nullable InetSocketAddress placeOfLastResort() {
-        return speaksFrom == null || name == null ? null : new InetSocketAddress(speaksFrom, name.port());
+    private @Nullable InetSocketAddress fallbackAddress() {
+        return lastSourceHost == null || name == null ? null : new InetSocketAddress(lastSourceHost, name.port());
     }
 
     private ChannelFuture connect(InetSocketAddress place) {
         Bootstrap bootstrap = new Bootstrap()
                 .group(loop)
-                .channel(kind)
+                .channel(channelType)
                 .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, AHEAD)
-                .handler(new Acknowledgements());
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+                .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WRITE_WATER_MARK)
+                .handler(new AckHandler());
         ChannelFuture connected =
                 from != null && place.getAddress() instanceof Inet4Address host && host.isLoopbackAddress()
                         ? bootstrap.connect(place, new InetSocketAddress(from, 0))
                         : bootstrap.connect(place);
-        return way.open(connected, address, proves);
+        return handshake.handshake(connected, address, usesSecret);
     }
 
-    private void up(Channel connected) {
-        search = null;
+    private void onConnected(Channel connected) {
+        connector = null;
         if (closed) {
             connected.close();
             return;
         }
         channel = connected;
         waitingSince = 0;
-        if (!proves) {
+        if (!usesSecret) {
             ByteBuf greeting = connected.alloc().buffer(PeerProtocol.GREETING_LENGTH);
             PeerProtocol.writeGreeting(greeting, PeerProtocol.VERSION);
             connected.write(greeting, connected.voidPromise());
@@ -270,83 +274,83 @@ public final class PeerLink {
         write(connected);
     }
 
-    private void failed(String reason) {
-        down(reason);
-        if (triesOtherwise()) {
+    private void onConnectFailed(String reason) {
+        onDisconnected(reason);
+        if (retriesWithoutSecret()) {
             probe();
         } else if (!closed) {
-            probes = 0;
+            probesLeft = 0;
             unreachable.run();
         }
     }
 
     private void probe() {
-        if (probes > 0 && !closed) {
-            probes--;
+        if (probesLeft > 0 && !closed) {
+            probesLeft--;
             connect();
         }
     }
 
     /** Whether the next attempt omits the secret, because an attempt with the secret has failed. */
-    private boolean triesOtherwise() {
-        return way.canProve() && !proves;
+    private boolean retriesWithoutSecret() {
+        return handshake.hasSecret() && !usesSecret;
     }
 
-    private void down(String reason) {
+    private void onDisconnected(String reason) {
         // Alternate between attempts with and without the secret: only trying reveals a peer that has no secret yet.
-        proves = way.canProve() && (way.mustProve() || channel != null || !proves);
-        search = null;
+        usesSecret = handshake.hasSecret() && (handshake.requiresSecret() || channel != null || !usesSecret);
+        connector = null;
         channel = null;
         frame = null;
-        retryAt = System.nanoTime() + retryAfter;
-        retryAfter = Math.min(2 * retryAfter, LAST_RETRY);
+        retryAt = System.nanoTime() + backoffNanos;
+        backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
         queue.clear();
-        if (tells && !outage && !closed && !triesOtherwise()) {
-            outage = true;
+        if (logsReachability && !isOutageLogged && !closed && !retriesWithoutSecret()) {
+            isOutageLogged = true;
             log.warn("can't reach peer {}: {}; retrying", address, reason);
         }
     }
 
     private void acknowledged() {
-        probes = PROBES;
+        probesLeft = MAX_PROBES;
         waitingSince = 0;
-        silent = null;
-        retryAfter = FIRST_RETRY;
-        if (outage) {
-            outage = false;
+        unresponsiveAddress = null;
+        backoffNanos = MIN_BACKOFF_NANOS;
+        if (isOutageLogged) {
+            isOutageLogged = false;
             log.info("peer {} is reachable again", address);
         }
     }
 
     private void write(Channel to) {
         long waited = waitingSince == 0 ? 0 : System.nanoTime() - waitingSince;
-        if (waited > silence || (waited > SILENCE_ELSEWHERE && leadsElsewhere(to))) {
-            silent = to.remoteAddress();
-            lost(to, "the peer acknowledges nothing");
+        if (waited > ackTimeoutNanos || (waited > MOVED_PEER_ACK_TIMEOUT_NANOS && hasPeerMoved(to))) {
+            unresponsiveAddress = to.remoteAddress();
+            closeConnection(to, "the peer acknowledges nothing");
             return;
         }
-        ByteBuf piece = to.isWritable() ? piece(to) : null;
+        ByteBuf piece = to.isWritable() ? nextChunk(to) : null;
         if (piece != null && waitingSince == 0) {
             waitingSince = System.nanoTime();
         }
         while (piece != null) {
             to.write(piece, to.voidPromise());
-            piece = to.isWritable() ? piece(to) : null;
+            piece = to.isWritable() ? nextChunk(to) : null;
         }
         to.flush();
     }
 
     /** Whether the peer connects from a host other than the one this link is connected to. */
-    private boolean leadsElsewhere(Channel to) {
-        InetSocketAddress place = placeOfLastResort();
+    private boolean hasPeerMoved(Channel to) {
+        InetSocketAddress place = fallbackAddress();
         return place != null && !place.equals(to.remoteAddress());
     }
 
     /** Returns the next bytes to send: several short frames, or a chunk of a long frame; null for none. */
-    private @Nullable ByteBuf piece(Channel to) {
+    private @Nullable ByteBuf nextChunk(Channel to) {
         ByteBuf piece = null;
-        while (piece == null || piece.readableBytes() < PIECE) {
-            Frame current = frame;
+        while (piece == null || piece.readableBytes() < CHUNK_BYTES) {
+            OutboundFrame current = frame;
             boolean begins = current == null;
             if (current == null) {
                 current = queue.poll();
@@ -356,12 +360,12 @@ public final class PeerLink {
                 frame = current;
             }
             if (piece == null) {
-                piece = to.alloc().directBuffer(Math.min(PIECE, current.remaining()) + Integer.BYTES);
+                piece = to.alloc().directBuffer(Math.min(CHUNK_BYTES, current.remaining()) + Integer.BYTES);
             }
             if (begins) {
                 piece.writeInt(current.remaining());
             }
-            current.writeTo(piece, Math.max(0, PIECE - piece.readableBytes()));
+            current.writeTo(piece, Math.max(0, CHUNK_BYTES - piece.readableBytes()));
             if (current.remaining() == 0) {
                 frame = null;
             }
@@ -370,9 +374,9 @@ public final class PeerLink {
     }
 
     /** Closes a connection. Later events of that connection are ignored. */
-    private void lost(Channel from, String reason) {
+    private void closeConnection(Channel from, String reason) {
         if (channel == from) {
-            down(reason);
+            onDisconnected(reason);
         }
         from.close();
     }
@@ -382,30 +386,31 @@ public final class PeerLink {
      * only a reconnect can show. The engine needs to know at once, because until then elements are popped for the
      * peer's blocked clients.
      */
-    private void ended(Channel from, String reason) {
+    private void onClosedByPeer(Channel from, String reason) {
         boolean wasInUse = channel == from;
-        lost(from, reason);
+        closeConnection(from, reason);
         if (wasInUse) {
             probe();
         }
     }
 
     /** Handles the acknowledgements and refusals that the peer sends back. */
-    private final class Acknowledgements extends ChannelInboundHandlerAdapter {
+    private final class AckHandler extends ChannelInboundHandlerAdapter {
 
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf in = (ByteBuf) message;
             try {
-                if (Refusal.begins(in)) {
-                    lost(
+                if (PeerRefusal.begins(in)) {
+                    closeConnection(
                             context.channel(),
-                            "the server at that address is not a Huck node, or refuses this node: " + Refusal.read(in));
+                            "the server at that address is not a Huck node, or refuses this node: "
+                                    + PeerRefusal.read(in));
                     return;
                 }
                 while (in.isReadable()) {
                     if (in.readByte() != PeerProtocol.ACK) {
-                        lost(context.channel(), "the server at that address is not a Huck node");
+                        closeConnection(context.channel(), "the server at that address is not a Huck node");
                         return;
                     }
                 }
@@ -426,12 +431,12 @@ public final class PeerLink {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            ended(context.channel(), "it has closed the connection");
+            onClosedByPeer(context.channel(), "it has closed the connection");
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            ended(context.channel(), way.reason(cause));
+            onClosedByPeer(context.channel(), handshake.describeError(cause));
         }
     }
 }

@@ -7,7 +7,7 @@ import io.netty.buffer.ByteBuf;
  * The wire protocol between peers. The connecting side sends a greeting, then frames: a length of four bytes,
  * big-endian, followed by that many bytes. In version 2 both sides exchange hello messages and prove knowledge of a
  * secret before the first frame. The accepting side answers with single {@link #ACK} bytes, at most one every
- * {@link #ACK_MILLIS} while frames arrive, so that the connecting side notices when the accepting side is gone. The
+ * {@link #ACK_INTERVAL_MILLIS} while frames arrive, so that the connecting side notices when the accepting side is gone. The
  * content of frames, including a checksum, is defined by the engine.
  */
 public final class PeerProtocol {
@@ -20,22 +20,22 @@ public final class PeerProtocol {
     public static final int VERSION = 1;
 
     /** The link version in which both sides authenticate with the peer secret. */
-    public static final int PROVEN = 2;
+    public static final int AUTHENTICATED_VERSION = 2;
 
     /** The length of a greeting, which consists of the magic bytes and the version. */
     public static final int GREETING_LENGTH = MAGIC.length + 1;
 
     static final int ACK = 0x06;
-    static final long ACK_MILLIS = 1000;
+    static final long ACK_INTERVAL_MILLIS = 1000;
 
     /**
      * The allowance for a frame's content besides one command. A frame may contain several entries, but exceeds this
      * size only if a single entry does.
      */
-    private static final int BESIDE_A_COMMAND = 64 << 20;
+    private static final int MAX_FRAME_OVERHEAD_BYTES = 64 << 20;
 
     /** The longest command that a node can be configured to accept. */
-    private static final int LONGEST_COMMAND = 512 << 20;
+    private static final int MAX_COMMAND_BYTES = 512 << 20;
 
     private PeerProtocol() {}
 
@@ -62,7 +62,7 @@ public final class PeerProtocol {
      * The maximum length of a frame. It does not depend on the longest command that this node accepts from clients: the
      * leader may accept longer commands, and a node that refused them could never catch up.
      */
-    public static int longestFrame(Options options) {
-        return Math.max(options.maxCommandBytes(), LONGEST_COMMAND) + BESIDE_A_COMMAND;
+    public static int maxFrameBytes(Options options) {
+        return Math.max(options.maxCommandBytes(), MAX_COMMAND_BYTES) + MAX_FRAME_OVERHEAD_BYTES;
     }
 }

@@ -1,8 +1,8 @@
 package dev.huck.transport.redcon.peer;
 
 import dev.huck.raft.api.spi.Gateway;
-import dev.huck.transport.redcon.io.LongWork;
-import dev.huck.transport.redcon.io.Reason;
+import dev.huck.transport.redcon.io.LargeMessageExecutor;
+import dev.huck.transport.redcon.io.SocketErrors;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -22,19 +22,19 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerReceiver extends ChannelInboundHandlerAdapter {
     private static final Logger log = LoggerFactory.getLogger(PeerReceiver.class);
-    private static final int HEADER = 4;
-    private static final int BELIEVED = 64 << 10;
+    private static final int HEADER_BYTES = 4;
+    private static final int INITIAL_FRAME_BYTES = 64 << 10;
 
     private final Gateway gateway;
     private final String remote;
-    private final int longest;
-    private final LongWork longWork;
-    private final Consumer<String> heard;
+    private final int maxFrameBytes;
+    private final LargeMessageExecutor largeMessageExecutor;
+    private final Consumer<String> onPeerHeard;
 
     /** Data that was read but not processed yet. */
     private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
 
-    /** Whether {@link LongWork} is busy with a frame of this connection. Later input waits until that frame is done. */
+    /** Whether {@link LargeMessageExecutor} is busy with a frame of this connection. Later input waits until that frame is done. */
     private boolean busy;
 
     private int headerBytes;
@@ -54,39 +54,44 @@ public final class PeerReceiver extends ChannelInboundHandlerAdapter {
     private boolean misdirected;
 
     /** The engine's answer to a frame: the sender's address, if known, and whether the frame was for this node. */
-    private record Taken(@Nullable String sender, boolean isOurs) {}
+    private record DeliveryResult(@Nullable String sender, boolean isOurs) {}
 
     /**
      * Creates the receiving side of a link whose greeting was accepted.
      *
      * @param remote the remote address, for logs
-     * @param longest maximum bytes of a frame
-     * @param longWork allocates and delivers large frames
-     * @param heard receives the peer's address when it becomes known, and once a second while the peer sends
+     * @param maxFrameBytes maximum bytes of a frame
+     * @param largeMessageExecutor allocates and delivers large frames
+     * @param onPeerHeard receives the peer's address when it becomes known, and once a second while the peer sends
      */
-    public PeerReceiver(Gateway gateway, String remote, int longest, LongWork longWork, Consumer<String> heard) {
-        this.longWork = longWork;
-        this.heard = heard;
+    public PeerReceiver(
+            Gateway gateway,
+            String remote,
+            int maxFrameBytes,
+            LargeMessageExecutor largeMessageExecutor,
+            Consumer<String> onPeerHeard) {
+        this.largeMessageExecutor = largeMessageExecutor;
+        this.onPeerHeard = onPeerHeard;
         this.gateway = gateway;
         this.remote = remote;
-        this.longest = longest;
+        this.maxFrameBytes = maxFrameBytes;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         waiting.add((ByteBuf) message);
-        take(context);
+        processInput(context);
     }
 
-    private void take(ChannelHandlerContext context) {
+    private void processInput(ChannelHandlerContext context) {
         while (!busy && !waiting.isEmpty()) {
             ByteBuf in = waiting.element();
             if (!in.isReadable()) {
                 waiting.remove().release();
             } else if (length < 0) {
-                header(context, in);
+                readHeader(context, in);
             } else {
-                body(context, in);
+                readBody(context, in);
             }
             if (length == filled && !busy) {
                 complete(context);
@@ -95,25 +100,25 @@ public final class PeerReceiver extends ChannelInboundHandlerAdapter {
     }
 
     /** Stops reading, runs a task on the executor for large messages, and continues with the task's result. */
-    private <T> void apart(ChannelHandlerContext context, Supplier<T> work, Consumer<T> then) {
+    private <T> void runOffThread(ChannelHandlerContext context, Supplier<T> work, Consumer<T> then) {
         busy = true;
         context.channel().config().setAutoRead(false);
-        longWork.run(context, work, result -> {
+        largeMessageExecutor.run(context, work, result -> {
             busy = false;
             then.accept(result);
-            take(context);
+            processInput(context);
             if (!busy) {
                 context.channel().config().setAutoRead(true);
             }
         });
     }
 
-    private void header(ChannelHandlerContext context, ByteBuf in) {
+    private void readHeader(ChannelHandlerContext context, ByteBuf in) {
         header = header << 8 | in.readUnsignedByte();
-        if (++headerBytes < HEADER) {
+        if (++headerBytes < HEADER_BYTES) {
             return;
         }
-        if (header < 0 || header > longest) {
+        if (header < 0 || header > maxFrameBytes) {
             log.warn("closing the link of peer {}: invalid frame length {}", remote, Integer.toUnsignedString(header));
             in.skipBytes(in.readableBytes());
             headerBytes = 0;
@@ -123,16 +128,16 @@ public final class PeerReceiver extends ChannelInboundHandlerAdapter {
         length = header;
         filled = 0;
         headerBytes = 0;
-        frame = new byte[Math.min(length, Math.max(BELIEVED, in.readableBytes()))];
+        frame = new byte[Math.min(length, Math.max(INITIAL_FRAME_BYTES, in.readableBytes()))];
     }
 
-    private void body(ChannelHandlerContext context, ByteBuf in) {
+    private void readBody(ChannelHandlerContext context, ByteBuf in) {
         int part = Math.min(in.readableBytes(), length - filled);
         if (filled + part > frame.length) {
             byte[] begun = frame;
-            int room = (int) Math.min(length, Math.max(filled + part, LongWork.grown(begun.length)));
-            if (room > LongWork.LONG) {
-                apart(context, () -> Arrays.copyOf(begun, room), grown -> frame = grown);
+            int room = (int) Math.min(length, Math.max(filled + part, LargeMessageExecutor.grownLength(begun.length)));
+            if (room > LargeMessageExecutor.LARGE_BYTES) {
+                runOffThread(context, () -> Arrays.copyOf(begun, room), grown -> frame = grown);
                 return;
             }
             frame = Arrays.copyOf(begun, room);
@@ -146,24 +151,24 @@ public final class PeerReceiver extends ChannelInboundHandlerAdapter {
         frame = new byte[0];
         length = -1;
         filled = 0;
-        if (whole.length > LongWork.LONG) {
-            apart(context, () -> give(whole), this::taken);
+        if (whole.length > LargeMessageExecutor.LARGE_BYTES) {
+            runOffThread(context, () -> deliver(whole), this::onDelivered);
         } else {
-            taken(give(whole));
+            onDelivered(deliver(whole));
         }
     }
 
-    private Taken give(byte[] whole) {
+    private DeliveryResult deliver(byte[] whole) {
         String[] speaker = new String[1];
         boolean isOurs = gateway.received(whole, address -> speaker[0] = address);
-        return new Taken(speaker[0], isOurs);
+        return new DeliveryResult(speaker[0], isOurs);
     }
 
-    private void taken(Taken frame) {
+    private void onDelivered(DeliveryResult frame) {
         misdirected = !frame.isOurs;
         if (frame.sender != null && !frame.sender.equals(sender)) {
             sender = frame.sender;
-            heard.accept(frame.sender);
+            onPeerHeard.accept(frame.sender);
         }
     }
 
@@ -171,21 +176,24 @@ public final class PeerReceiver extends ChannelInboundHandlerAdapter {
     public void channelReadComplete(ChannelHandlerContext context) {
         if (!acknowledging) {
             acknowledging = true;
-            context.executor().schedule(() -> acknowledge(context), PeerProtocol.ACK_MILLIS, TimeUnit.MILLISECONDS);
+            context.executor()
+                    .schedule(() -> acknowledge(context), PeerProtocol.ACK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
     private void acknowledge(ChannelHandlerContext context) {
         acknowledging = false;
         if (sender != null) {
-            heard.accept(sender);
+            onPeerHeard.accept(sender);
         }
         // Frames for another node are not acknowledged, so that their sender tries another address.
         if (context.channel().isActive() && !misdirected) {
             context.writeAndFlush(context.alloc().buffer(1).writeByte(PeerProtocol.ACK));
         }
         if (busy && context.channel().isActive()) {
-            channelReadComplete(context); // Keep acknowledging while reading is paused, so that the peer does not consider this node gone.
+            channelReadComplete(
+                    context); // Keep acknowledging while reading is paused, so that the peer does not consider this
+            // node gone.
         }
     }
 
@@ -205,8 +213,8 @@ public final class PeerReceiver extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (Reason.isTheSystems(cause)) {
-            log.debug("the link from peer {} was lost: {}", remote, Reason.of(cause));
+        if (SocketErrors.isConnectionError(cause)) {
+            log.debug("the link from peer {} was lost: {}", remote, SocketErrors.describe(cause));
         } else {
             log.error("closing the link of peer {}", remote, cause);
         }

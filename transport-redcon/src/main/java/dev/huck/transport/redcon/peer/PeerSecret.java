@@ -24,14 +24,14 @@ public final class PeerSecret {
     private static final Logger log = LoggerFactory.getLogger(PeerSecret.class);
 
     /** Makes guessing the secret from an observed proof slow. Deriving a key takes about 0.3 s, once at startup. */
-    private static final int ROUNDS = 600_000;
+    private static final int PBKDF2_ITERATIONS = 600_000;
 
     /** Caches the derived keys, because several nodes in one process may share a secret. */
-    private static final ConcurrentHashMap<String, SecretKey> KEYS = new ConcurrentHashMap<>();
+    private static final ConcurrentHashMap<String, SecretKey> KEY_CACHE = new ConcurrentHashMap<>();
 
     private static final byte[] SALT = "huck: nodes of one cluster".getBytes(StandardCharsets.US_ASCII);
-    private static final int BITS = 256;
-    private static final int SHORT = 16;
+    private static final int KEY_BITS = 256;
+    private static final int MIN_RECOMMENDED_LENGTH = 16;
 
     /** The key of the current secret, followed by the key of the previous secret if there is one. */
     private final List<SecretKey> keys;
@@ -49,14 +49,14 @@ public final class PeerSecret {
         if (secret == null) {
             return null;
         }
-        if (secret.length() < SHORT) {
-            log.warn("the peers' secret has fewer than {} characters, so it may be guessed", SHORT);
+        if (secret.length() < MIN_RECOMMENDED_LENGTH) {
+            log.warn("the peers' secret has fewer than {} characters, so it may be guessed", MIN_RECOMMENDED_LENGTH);
         }
         String before = options.peerSecretBefore().orElse(null);
         boolean required = Exposure.requiresSecret(options);
-        List<SecretKey> keys = new ArrayList<>(List.of(KEYS.computeIfAbsent(secret, PeerSecret::key)));
+        List<SecretKey> keys = new ArrayList<>(List.of(KEY_CACHE.computeIfAbsent(secret, PeerSecret::deriveKey)));
         if (before != null && required) {
-            keys.add(KEYS.computeIfAbsent(before, PeerSecret::key));
+            keys.add(KEY_CACHE.computeIfAbsent(before, PeerSecret::deriveKey));
         }
         if (!required) {
             log.warn("accepting nodes without the peer secret, until this node is restarted without"
@@ -65,10 +65,10 @@ public final class PeerSecret {
         return new PeerSecret(List.copyOf(keys), required);
     }
 
-    private static SecretKey key(String secret) {
+    private static SecretKey deriveKey(String secret) {
         try {
             return SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
-                    .generateSecret(new PBEKeySpec(secret.toCharArray(), SALT, ROUNDS, BITS));
+                    .generateSecret(new PBEKeySpec(secret.toCharArray(), SALT, PBKDF2_ITERATIONS, KEY_BITS));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this Java lacks PBKDF2WithHmacSHA256", e);
         }
@@ -85,22 +85,22 @@ public final class PeerSecret {
     }
 
     /** Computes the proof for the secret with the given index. */
-    byte[] proof(int secret, Role role, byte[] said) {
+    byte[] proof(int secret, HandshakeRole role, byte[] transcript) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(keys.get(secret));
             mac.update(role.name().getBytes(StandardCharsets.US_ASCII));
-            mac.update((byte) PeerProtocol.PROVEN);
-            return mac.doFinal(said);
+            mac.update((byte) PeerProtocol.AUTHENTICATED_VERSION);
+            return mac.doFinal(transcript);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("this Java lacks HmacSHA256", e);
         }
     }
 
     /** Returns the index of the secret that matches one of the proofs; -1 if none matches. */
-    int proven(List<byte[]> proofs, Role role, byte[] said) {
+    int findMatchingSecret(List<byte[]> proofs, HandshakeRole role, byte[] transcript) {
         for (int i = 0; i < keys.size(); i++) {
-            byte[] right = proof(i, role, said);
+            byte[] right = proof(i, role, transcript);
             for (byte[] proof : proofs) {
                 if (MessageDigest.isEqual(right, proof)) {
                     return i;

@@ -19,19 +19,19 @@ import java.util.function.LongSupplier;
  * records the overflow.
  */
 public final class ReplyBuffer implements ReplySink {
-    private static final int KEPT = 16 << 10;
+    private static final int RETAINED_CAPACITY = 16 << 10;
 
     /**
      * Replies longer than this don't count towards the output limit. That limit is meant for clients that don't read,
      * and a client that does read may request such a large reply.
      */
-    static final int LONG = 1 << 20;
+    static final int LARGE_REPLY_BYTES = 1 << 20;
 
     /** An error whose first word is longer than this is counted under the code {@code ERR}. */
-    private static final int LONGEST_CODE = 32;
+    private static final int MAX_ERROR_CODE_LENGTH = 32;
 
-    private static final int LARGEST_ARRAY = Integer.MAX_VALUE - 8;
-    private static final byte[] NOTHING = {};
+    private static final int MAX_ARRAY_LENGTH = Integer.MAX_VALUE - 8;
+    private static final byte[] EMPTY = {};
     private static final byte[] OK = ascii("+OK\r\n");
     private static final byte[] NIL = ascii("$-1\r\n");
     private static final byte[] NIL_ARRAY = ascii("*-1\r\n");
@@ -41,16 +41,16 @@ public final class ReplyBuffer implements ReplySink {
 
     private final long limit;
     private final LongSupplier room;
-    private byte[] bytes = NOTHING;
+    private byte[] bytes = EMPTY;
     private int length;
 
     /** How many of the buffered bytes belong to large replies before the current reply. */
-    private long longBytes;
+    private long largeReplyBytes;
 
     /** The position at which the current reply begins. */
     private int start;
     /** The number of elements that are missing until the current reply is complete. */
-    private long owed;
+    private long missingElements;
     /** Whether the current reply is a push message, which can't be replaced by an error. */
     private boolean isPush;
     /** Whether the current reply is being discarded because there is no memory for it. */
@@ -59,7 +59,7 @@ public final class ReplyBuffer implements ReplySink {
     private boolean resp3;
     private boolean muted;
     /** The number of remaining parts of a push message that is sent although replies are muted. */
-    private int pushed;
+    private int unmutedPushParts;
 
     private boolean overflowed;
     private boolean isLastCut;
@@ -68,9 +68,9 @@ public final class ReplyBuffer implements ReplySink {
      * The errors among the buffered replies. They are counted only when they are sent, because a reply may be discarded
      * until then.
      */
-    private final List<ErrorAt> errors = new ArrayList<>(0);
+    private final List<ErrorPosition> errors = new ArrayList<>(0);
 
-    private record ErrorAt(int position, String code) {}
+    private record ErrorPosition(int position, String code) {}
 
     /**
      * Creates an empty buffer.
@@ -79,7 +79,7 @@ public final class ReplyBuffer implements ReplySink {
      * @param room returns the number of bytes for which there is memory, including large replies
      */
     public ReplyBuffer(long limit, LongSupplier room) {
-        this.limit = Math.min(limit, LARGEST_ARRAY);
+        this.limit = Math.min(limit, MAX_ARRAY_LENGTH);
         this.room = room;
     }
 
@@ -123,12 +123,12 @@ public final class ReplyBuffer implements ReplySink {
     public void clear() {
         errors.clear();
         length = 0;
-        longBytes = 0;
+        largeReplyBytes = 0;
         start = 0;
-        owed = 0;
+        missingElements = 0;
         isDropped = false;
-        if (bytes.length > KEPT) {
-            bytes = NOTHING;
+        if (bytes.length > RETAINED_CAPACITY) {
+            bytes = EMPTY;
         }
     }
 
@@ -145,14 +145,14 @@ public final class ReplyBuffer implements ReplySink {
     @Override
     public void rewind(int mark) {
         truncate(mark);
-        owed = 0;
+        missingElements = 0;
         isDropped = false;
     }
 
     private void truncate(int to) {
         length = Math.min(to, length);
         start = Math.min(start, length);
-        longBytes = Math.min(longBytes, length);
+        largeReplyBytes = Math.min(largeReplyBytes, length);
         while (!errors.isEmpty() && errors.get(errors.size() - 1).position >= length) {
             errors.remove(errors.size() - 1);
         }
@@ -173,26 +173,27 @@ public final class ReplyBuffer implements ReplySink {
         int position = length;
         if (line('-', message)) {
             int space = message.indexOf(' ');
-            errors.add(new ErrorAt(position, space > 0 && space <= LONGEST_CODE ? message.substring(0, space) : "ERR"));
+            errors.add(new ErrorPosition(
+                    position, space > 0 && space <= MAX_ERROR_CODE_LENGTH ? message.substring(0, space) : "ERR"));
         }
     }
 
     @Override
     public void integer(long value) {
-        if (room(Numbers.LONGEST + 3L, 0)) {
+        if (reserve(IntegerEncoder.MAX_LENGTH + 3L, 0)) {
             header(':', value);
         }
     }
 
     @Override
     public void bulk(byte[] source, int offset, int count) {
-        boolean mayBeReplaced = !isMuted() && !overflowed && !isDropped && !(isPush && owed > 0);
-        if (count > LONG && mayBeReplaced && length + (long) count > free()) {
+        boolean mayBeReplaced = !isMuted() && !overflowed && !isDropped && !(isPush && missingElements > 0);
+        if (count > LARGE_REPLY_BYTES && mayBeReplaced && length + (long) count > availableBytes()) {
             error(noMemory(count + " bytes"));
             isLastCut = true;
             return;
         }
-        if (room(count + Numbers.LONGEST + 5L, 0)) {
+        if (reserve(count + IntegerEncoder.MAX_LENGTH + 5L, 0)) {
             header('$', count);
             payload(source, offset, count);
         }
@@ -253,14 +254,14 @@ public final class ReplyBuffer implements ReplySink {
 
     @Override
     public void push(int size) {
-        pushed = muted ? size + 1 : 0;
+        unmutedPushParts = muted ? size + 1 : 0;
         aggregate(resp3 ? '>' : '*', size);
         isPush = true;
     }
 
     @Override
     public void decimal(double value) {
-        decimal(Decimals.format(value));
+        decimal(DoubleFormatter.format(value));
     }
 
     @Override
@@ -286,7 +287,7 @@ public final class ReplyBuffer implements ReplySink {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
         if (!resp3) {
             bulk(utf8);
-        } else if (room(utf8.length + Numbers.LONGEST + 9L, 0)) {
+        } else if (reserve(utf8.length + IntegerEncoder.MAX_LENGTH + 9L, 0)) {
             header('=', utf8.length + 4L);
             bytes[length++] = 't';
             bytes[length++] = 'x';
@@ -297,14 +298,14 @@ public final class ReplyBuffer implements ReplySink {
     }
 
     private void raw(byte[] reply) {
-        if (room(reply.length, 0)) {
+        if (reserve(reply.length, 0)) {
             System.arraycopy(reply, 0, bytes, length, reply.length);
             length += reply.length;
         }
     }
 
     private void aggregate(char type, long size) {
-        if (room(Numbers.LONGEST + 3L, type == '%' ? 2 * size : size)) {
+        if (reserve(IntegerEncoder.MAX_LENGTH + 3L, type == '%' ? 2 * size : size)) {
             header(type, size);
         }
     }
@@ -315,7 +316,7 @@ public final class ReplyBuffer implements ReplySink {
      */
     private boolean line(char type, String text) {
         byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-        if (!room(utf8.length + 3L, 0)) {
+        if (!reserve(utf8.length + 3L, 0)) {
             return false;
         }
         bytes[length++] = (byte) type;
@@ -328,7 +329,7 @@ public final class ReplyBuffer implements ReplySink {
 
     private void header(char type, long value) {
         bytes[length++] = (byte) type;
-        length = Numbers.write(value, bytes, length);
+        length = IntegerEncoder.write(value, bytes, length);
         lineEnd();
     }
 
@@ -344,7 +345,7 @@ public final class ReplyBuffer implements ReplySink {
     }
 
     private boolean isMuted() {
-        return muted && pushed == 0;
+        return muted && unmutedPushParts == 0;
     }
 
     /**
@@ -354,24 +355,24 @@ public final class ReplyBuffer implements ReplySink {
      * @param elements the number of elements that the part announces, if it is an aggregate's header
      * @return whether to write the part
      */
-    private boolean room(long more, long elements) {
+    private boolean reserve(long more, long elements) {
         if (isMuted() || overflowed) {
             return false;
         }
-        if (pushed > 0) {
-            pushed--;
+        if (unmutedPushParts > 0) {
+            unmutedPushParts--;
         }
-        if (owed == 0) {
+        if (missingElements == 0) {
             beginReply();
         }
-        owed += elements - 1;
+        missingElements += elements - 1;
         long needed = length + more;
         if (!isDropped && !overflowed && needed > bytes.length) {
             grow(needed);
         }
-        if (isDropped && owed == 0) {
+        if (isDropped && missingElements == 0) {
             isDropped = false;
-            error(noMemory("more than " + Math.max(LONG, free()) + " bytes"));
+            error(noMemory("more than " + Math.max(LARGE_REPLY_BYTES, availableBytes()) + " bytes"));
             isLastCut = true;
             return false;
         }
@@ -379,23 +380,25 @@ public final class ReplyBuffer implements ReplySink {
     }
 
     private void beginReply() {
-        if (length - start > LONG) {
-            longBytes += length - start;
+        if (length - start > LARGE_REPLY_BYTES) {
+            largeReplyBytes += length - start;
         }
         start = length;
-        owed = 1;
+        missingElements = 1;
         isPush = false;
         isLastCut = false;
-        if (length - longBytes > limit) {
+        if (length - largeReplyBytes > limit) {
             overflow();
         }
     }
 
     private void grow(long needed) {
-        if (needed - start <= LONG || isPush) {
-            resize(needed, LARGEST_ARRAY);
-        } else if (needed <= free() + KEPT / 2) { // A long string that just fits may be followed by short parts.
-            resize(needed, free() + KEPT / 2);
+        if (needed - start <= LARGE_REPLY_BYTES || isPush) {
+            resize(needed, MAX_ARRAY_LENGTH);
+        } else if (needed
+                <= availableBytes()
+                        + RETAINED_CAPACITY / 2) { // A long string that just fits may be followed by short parts.
+            resize(needed, availableBytes() + RETAINED_CAPACITY / 2);
         } else {
             truncate(start);
             bytes = Arrays.copyOf(bytes, length);
@@ -403,18 +406,19 @@ public final class ReplyBuffer implements ReplySink {
         }
     }
 
-    private void resize(long needed, long most) {
-        if (needed > LARGEST_ARRAY) {
+    private void resize(long needed, long maxCapacity) {
+        if (needed > MAX_ARRAY_LENGTH) {
             overflow();
             return;
         }
-        long roomy = bytes.length < LONG ? Math.max(256, 2L * bytes.length) : bytes.length + bytes.length / 2L;
-        bytes = Arrays.copyOf(bytes, (int) Math.max(needed, Math.min(roomy, most)));
+        long roomy =
+                bytes.length < LARGE_REPLY_BYTES ? Math.max(256, 2L * bytes.length) : bytes.length + bytes.length / 2L;
+        bytes = Arrays.copyOf(bytes, (int) Math.max(needed, Math.min(roomy, maxCapacity)));
     }
 
     /** The number of bytes for which there is memory, less a reserve for the replies that follow a large reply. */
-    private long free() {
-        return Math.min(room.getAsLong(), LARGEST_ARRAY) - KEPT;
+    private long availableBytes() {
+        return Math.min(room.getAsLong(), MAX_ARRAY_LENGTH) - RETAINED_CAPACITY;
     }
 
     private static String noMemory(String size) {
@@ -424,7 +428,7 @@ public final class ReplyBuffer implements ReplySink {
 
     private void overflow() {
         overflowed = true;
-        bytes = NOTHING;
+        bytes = EMPTY;
         length = 0;
     }
 

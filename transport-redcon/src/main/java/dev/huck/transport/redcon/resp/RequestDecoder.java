@@ -3,7 +3,7 @@ package dev.huck.transport.redcon.resp;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.CommandException;
 import dev.huck.raft.api.Integers;
-import dev.huck.transport.redcon.io.LongWork;
+import dev.huck.transport.redcon.io.LargeMessageExecutor;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 import java.util.function.Supplier;
@@ -20,28 +20,28 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RequestDecoder {
     /** The longest line: an inline command, or the header of an array or of a bulk string. Redis's limit. */
-    static final int LINE_LIMIT = 64 << 10;
+    static final int MAX_LINE_BYTES = 64 << 10;
 
     /** The longest bulk string that Redis accepts. Longer strings get the same error as in Redis. */
-    private static final int REDISS_LIMIT = 512 << 20;
+    private static final int REDIS_MAX_BULK_BYTES = 512 << 20;
 
     /** The array of argument positions is preallocated for at most this many arguments, and grows as more arrive. */
-    private static final int ARGUMENTS_AT_FIRST = 64;
+    private static final int INITIAL_ARGUMENT_CAPACITY = 64;
 
     /** The limits for clients that have not logged in, as in Redis. */
-    private static final int STRANGERS_ARGUMENTS = 10;
+    private static final int MAX_UNAUTHENTICATED_ARGUMENTS = 10;
 
-    private static final int STRANGERS_BYTES = 16 << 10;
+    private static final int MAX_UNAUTHENTICATED_BULK_BYTES = 16 << 10;
 
-    private static final int LARGEST_ARRAY = Integer.MAX_VALUE - 8;
-    private static final byte[] NOTHING = {};
+    private static final int MAX_ARRAY_LENGTH = Integer.MAX_VALUE - 8;
+    private static final byte[] EMPTY = {};
     private static final int[] NO_BOUNDS = {};
 
     private final int maxArguments;
     private final int maxCommandBytes;
 
     /** Data before {@link #start} belongs to returned commands, and is never changed. */
-    private byte[] buffer = NOTHING;
+    private byte[] buffer = EMPTY;
 
     private int start;
     private int position;
@@ -59,7 +59,7 @@ public final class RequestDecoder {
     /** Length of the current bulk string; -1 before its header. */
     private int bulk = -1;
 
-    private boolean onlyShort;
+    private boolean unauthenticated;
     private int[] bounds = NO_BOUNDS;
     private int filled;
 
@@ -71,14 +71,14 @@ public final class RequestDecoder {
     /**
      * Sets whether the limits for unauthenticated clients apply, which admit only short commands such as {@code AUTH}.
      */
-    public void onlyShort(boolean value) {
-        onlyShort = value;
+    public void unauthenticated(boolean value) {
+        unauthenticated = value;
     }
 
     /** Adds all readable bytes. */
     public void append(ByteBuf in) {
         int length = in.readableBytes();
-        makeRoom(length);
+        ensureCapacity(length);
         in.readBytes(buffer, end, length);
         end += length;
     }
@@ -97,8 +97,8 @@ public final class RequestDecoder {
                 if (newline < 0) {
                     return null;
                 }
-                Command command = InlineSplitter.split(buffer, position, withoutReturn(newline));
-                proceed(newline + 1);
+                Command command = InlineCommandParser.split(buffer, position, withoutReturn(newline));
+                advance(newline + 1);
                 start = position;
                 if (command != null) {
                     return command;
@@ -118,14 +118,14 @@ public final class RequestDecoder {
 
     /** Discards all data. */
     public void clear() {
-        buffer = NOTHING;
+        buffer = EMPTY;
         bounds = NO_BOUNDS;
         start = position = searched = end = filled = missing = 0;
         bulk = -1;
     }
 
     /** Removes and returns the raw bytes after the last returned command. */
-    public byte[] takeRest() {
+    public byte[] takeRemaining() {
         byte[] rest = Arrays.copyOfRange(buffer, start, end);
         clear();
         return rest;
@@ -136,40 +136,40 @@ public final class RequestDecoder {
      * before it. Call between reads.
      */
     public void trim() {
-        if (midway() && start > end - start) {
+        if (hasPartialCommand() && start > end - start) {
             moveTo(copy(buffer, start, end, end - start));
         }
     }
 
     /** Whether a command has arrived partially. */
-    public boolean midway() {
+    public boolean hasPartialCommand() {
         return start < end;
     }
 
     /** Bytes of memory held by a partial command. */
-    public int held() {
-        return midway() ? (int) Math.min(Integer.MAX_VALUE, buffer.length + 4L * bounds.length) : 0;
+    public int heldBytes() {
+        return hasPartialCommand() ? (int) Math.min(Integer.MAX_VALUE, buffer.length + 4L * bounds.length) : 0;
     }
 
     /** The bytes of memory that the decoder would hold after appending this many more bytes. */
-    public int heldWith(int length) {
-        return fits(length) ? held() : (int) Math.min(Integer.MAX_VALUE, capacity(length) + 4L * bounds.length);
+    public int heldBytesWith(int length) {
+        return fits(length) ? heldBytes() : (int) Math.min(Integer.MAX_VALUE, capacity(length) + 4L * bounds.length);
     }
 
     private boolean fits(int length) {
-        return midway() && length <= buffer.length - end;
+        return hasPartialCommand() && length <= buffer.length - end;
     }
 
     /** Whether the next bytes need a new array that is too long to be allocated on an I/O thread. */
-    public boolean needsLongArray(int length) {
-        return !fits(length) && capacity(length) > LongWork.LONG;
+    public boolean needsLargeArray(int length) {
+        return !fits(length) && capacity(length) > LargeMessageExecutor.LARGE_BYTES;
     }
 
     /**
      * Copies the partial command into a longer array, for {@link #moveTo}. May run on any thread, as long as this
      * decoder is not used meanwhile, except for {@link #clear}.
      */
-    public Supplier<byte[]> copyWithRoomFor(int length) {
+    public Supplier<byte[]> copyWithCapacityFor(int length) {
         byte[] from = buffer;
         int first = start;
         int last = end;
@@ -183,7 +183,7 @@ public final class RequestDecoder {
         return copy;
     }
 
-    private void makeRoom(int length) {
+    private void ensureCapacity(int length) {
         if (!fits(length)) {
             moveTo(copy(buffer, start, end, capacity(length)));
         }
@@ -209,7 +209,7 @@ public final class RequestDecoder {
     private int capacity(int length) {
         int kept = end - start;
         long known = missing == 1 && bulk >= 0 ? (long) position - start + bulk + 2 : Long.MAX_VALUE;
-        long grown = Math.min(LongWork.grown(kept), Math.min(known, LARGEST_ARRAY));
+        long grown = Math.min(LargeMessageExecutor.grownLength(kept), Math.min(known, MAX_ARRAY_LENGTH));
         return Math.toIntExact(Math.max((long) kept + length, grown));
     }
 
@@ -223,17 +223,17 @@ public final class RequestDecoder {
         if (count > Integer.MAX_VALUE) {
             throw new ProtocolException("invalid multibulk length");
         }
-        if (onlyShort && count > STRANGERS_ARGUMENTS) {
+        if (unauthenticated && count > MAX_UNAUTHENTICATED_ARGUMENTS) {
             throw new ProtocolException("unauthenticated multibulk length");
         }
         if (count > maxArguments) {
             throw new ProtocolException(
                     "invalid multibulk length: this node takes " + maxArguments + " arguments (--max-arguments)");
         }
-        proceed(line + 2);
+        advance(line + 2);
         if (count > 0) {
             missing = (int) count;
-            bounds = new int[2 * Math.min(missing, ARGUMENTS_AT_FIRST)];
+            bounds = new int[2 * Math.min(missing, INITIAL_ARGUMENT_CAPACITY)];
             filled = 0;
         } else {
             start = position;
@@ -255,7 +255,7 @@ public final class RequestDecoder {
             }
             bounds[filled++] = position;
             bounds[filled++] = position + bulk;
-            proceed(position + bulk + 2); // like Redis, does not check the line end
+            advance(position + bulk + 2); // like Redis, does not check the line end
             bulk = -1;
             missing--;
         }
@@ -272,10 +272,10 @@ public final class RequestDecoder {
             throw new ProtocolException("expected '$', got '" + (char) (buffer[position] & 0xff) + "'");
         }
         long length = number(line, "invalid bulk length");
-        if (length < 0 || length > REDISS_LIMIT) {
+        if (length < 0 || length > REDIS_MAX_BULK_BYTES) {
             throw new ProtocolException("invalid bulk length");
         }
-        if (onlyShort && length > STRANGERS_BYTES) {
+        if (unauthenticated && length > MAX_UNAUTHENTICATED_BULK_BYTES) {
             throw new ProtocolException("unauthenticated bulk length");
         }
         // The limit applies to the whole command, because a limit per argument would allow many long arguments.
@@ -283,7 +283,7 @@ public final class RequestDecoder {
             throw new ProtocolException(
                     "invalid bulk length: this node takes commands of " + maxCommandBytes + " bytes (--max-command)");
         }
-        proceed(line + 2);
+        advance(line + 2);
         bulk = (int) length;
         return true;
     }
@@ -306,14 +306,14 @@ public final class RequestDecoder {
 
     /** Returns where the current line ends; -1 if the line's terminator has not fully arrived. */
     private int lineEnd(char mark, String tooLong) throws ProtocolException {
-        int limit = Math.min(end, position + LINE_LIMIT + 1);
+        int limit = Math.min(end, position + MAX_LINE_BYTES + 1);
         for (int i = Math.max(position, searched); i < limit; i++) {
             if (buffer[i] == mark) {
                 searched = i;
                 return mark == '\n' || i + 1 < end ? i : -1;
             }
         }
-        if (end - position > LINE_LIMIT) {
+        if (end - position > MAX_LINE_BYTES) {
             throw new ProtocolException(tooLong);
         }
         searched = limit;
@@ -324,7 +324,7 @@ public final class RequestDecoder {
         return newline > position && buffer[newline - 1] == '\r' ? newline - 1 : newline;
     }
 
-    private void proceed(int to) {
+    private void advance(int to) {
         position = to;
         searched = to;
     }

@@ -6,7 +6,7 @@ import dev.huck.raft.api.Node;
 import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.transport.redcon.io.ClientSocket;
-import dev.huck.transport.redcon.tls.Tls;
+import dev.huck.transport.redcon.tls.TlsManager;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
@@ -68,7 +68,7 @@ final class ServiceConnection implements ByteConnection {
 
     @Override
     public Optional<SSLContext> tlsToMembers() {
-        return Tls.toMembers(socket.channel());
+        return TlsManager.toMembers(socket.channel());
     }
 
     @Override
@@ -94,14 +94,14 @@ final class ServiceConnection implements ByteConnection {
      */
     @Override
     public boolean isWritable() {
-        return !ended && socket.isOpen() && socket.outbox().isRead();
+        return !ended && socket.isOpen() && socket.outbox().isKeepingUp();
     }
 
     @Override
     public void setReading(boolean value) {
         reading = value;
         if (value) {
-            socket.later(changed);
+            socket.runLater(changed);
         }
     }
 
@@ -117,7 +117,7 @@ final class ServiceConnection implements ByteConnection {
     @Override
     public void close() {
         ended = true;
-        socket.later(changed);
+        socket.runLater(changed);
     }
 
     boolean isEnded() {

@@ -5,7 +5,7 @@ import dev.huck.raft.api.spi.ByteConnection;
 import dev.huck.raft.api.spi.ByteHandler;
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.transport.redcon.io.ClientSocket;
-import dev.huck.transport.redcon.io.Reason;
+import dev.huck.transport.redcon.io.SocketErrors;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -31,7 +31,7 @@ public final class ServiceHandler extends ChannelInboundHandlerAdapter {
     private ByteHandler service = bytes -> {};
 
     /** Input that was read although the service has paused reading. */
-    private final ArrayDeque<ByteBuf> early = new ArrayDeque<>();
+    private final ArrayDeque<ByteBuf> deferredInput = new ArrayDeque<>();
 
     private boolean inputEnded;
     private boolean ending;
@@ -58,57 +58,57 @@ public final class ServiceHandler extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        socket.read(true); // the engine may have paused reading before a takeover
-        socket.outbox().whenRead(this::writable);
-        call(() -> service = opener.apply(connection));
+        socket.setReading(true); // the engine may have paused reading before a takeover
+        socket.outbox().whenCaughtUp(this::writable);
+        callService(() -> service = opener.apply(connection));
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        early.add((ByteBuf) message);
-        pass();
-        if (!early.isEmpty()) {
+        deferredInput.add((ByteBuf) message);
+        deliverInput();
+        if (!deferredInput.isEmpty()) {
             // Pause the socket only when input piles up. Most services pause for each request, and few clients send the
             // next request before the reply.
-            socket.read(false);
+            socket.setReading(false);
         }
     }
 
-    private void pass() {
-        while (!early.isEmpty() && (isOver() || connection.isReading())) {
-            ByteBuf in = early.remove();
+    private void deliverInput() {
+        while (!deferredInput.isEmpty() && (isDiscardingInput() || connection.isReading())) {
+            ByteBuf in = deferredInput.remove();
             try {
-                if (!isOver()) {
-                    socket.active();
-                    call(() -> service.received(in.nioBuffer()));
+                if (!isDiscardingInput()) {
+                    socket.markActive();
+                    callService(() -> service.received(in.nioBuffer()));
                 }
             } finally {
                 in.release();
             }
         }
-        if (early.isEmpty() && inputEnded && connection.isReading() && !connection.isEnded()) {
+        if (deferredInput.isEmpty() && inputEnded && connection.isReading() && !connection.isEnded()) {
             // A client that has only closed its sending side can't be distinguished from a client that has gone.
             connection.close();
         }
     }
 
     /** Whether the client's input is discarded. */
-    private boolean isOver() {
+    private boolean isDiscardingInput() {
         return failed || connection.isEnded() || stopped.getAsBoolean();
     }
 
     /** Called when the service has paused or resumed reading, or ended the connection. */
     private void update() {
-        socket.read(connection.isReading() || connection.isEnded());
+        socket.setReading(connection.isReading() || connection.isEnded());
         if (connection.isEnded() && !ending && socket.isOpen()) {
             ending = true;
-            socket.end();
+            socket.closeLingering();
         }
-        pass();
+        deliverInput();
     }
 
     /** Calls the service. An exception from the service closes only this connection. */
-    private void call(Runnable action) {
+    private void callService(Runnable action) {
         try {
             action.run();
         } catch (RuntimeException | Error e) {
@@ -122,7 +122,7 @@ public final class ServiceHandler extends ChannelInboundHandlerAdapter {
 
     private void writable() {
         if (connection.isWritable()) { // false if the connection was closed meanwhile
-            call(service::writable);
+            callService(service::writable);
         }
     }
 
@@ -138,23 +138,23 @@ public final class ServiceHandler extends ChannelInboundHandlerAdapter {
                 context.close();
             } else {
                 inputEnded = true;
-                pass();
+                deliverInput();
             }
         }
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        early.forEach(ByteBuf::release);
-        early.clear();
-        call(service::closed);
+        deferredInput.forEach(ByteBuf::release);
+        deferredInput.clear();
+        callService(service::closed);
         connection.closed(); // last, so that the service can still send a final command
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (Reason.isTheSystems(cause)) {
-            log.debug("client {} has disconnected: {}", socket.remote(), Reason.of(cause));
+        if (SocketErrors.isConnectionError(cause)) {
+            log.debug("client {} has disconnected: {}", socket.remote(), SocketErrors.describe(cause));
         } else {
             log.error("closing client {}", socket.remote(), cause);
         }

@@ -12,10 +12,10 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.huck.raft.api.spi.Lane;
-import dev.huck.transport.redcon.Served;
-import dev.huck.transport.redcon.Wire;
+import dev.huck.transport.redcon.RawSocketClient;
+import dev.huck.transport.redcon.TransportFixture;
 import dev.huck.transport.redcon.io.IoThreads;
-import dev.huck.transport.redcon.io.LongWork;
+import dev.huck.transport.redcon.io.LargeMessageExecutor;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -35,12 +35,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 class PeerLinkTest {
-    private Served sender;
+    private TransportFixture sender;
     private final ListAppender<ILoggingEvent> logged = new ListAppender<>();
 
     @BeforeEach
     void open() throws IOException {
-        sender = new Served();
+        sender = new TransportFixture();
         logged.start();
         logger().addAppender(logged);
     }
@@ -57,7 +57,7 @@ class PeerLinkTest {
 
     @Test
     void framesOfALaneArriveInOrder() throws Exception {
-        try (Served receiver = new Served()) {
+        try (TransportFixture receiver = new TransportFixture()) {
             for (int i = 0; i < 10_000; i++) {
                 send(receiver, Lane.APPEND, numbered(i, i % 100 == 0 ? 40_000 : 40));
             }
@@ -68,8 +68,8 @@ class PeerLinkTest {
     }
 
     @Test
-    void aLongFrameArrivesWhole() throws Exception {
-        try (Served receiver = new Served()) {
+    void largeFrameArrivesComplete() throws Exception {
+        try (TransportFixture receiver = new TransportFixture()) {
             byte[] frame = numbered(7, 70_000_000);
             send(receiver, Lane.APPEND, frame);
             assertArrayEquals(frame, next(receiver));
@@ -77,13 +77,13 @@ class PeerLinkTest {
     }
 
     @Test
-    void aHeartbeatDoesNotWaitForALongFrame() throws Exception {
-        try (Served receiver = new Served()) {
+    void heartbeatDoesNotWaitForALargeFrame() throws Exception {
+        try (TransportFixture receiver = new TransportFixture()) {
             send(receiver, Lane.CONTROL, bytes("first"));
             assertEquals("first", text(next(receiver)));
             // Block the large frame, which might otherwise arrive before this thread has sent the heartbeat.
             CountDownLatch read = new CountDownLatch(1);
-            receiver.engine.longFrames = read;
+            receiver.engine.largeFrameGate = read;
             send(receiver, Lane.APPEND, new byte[70_000_000]);
             send(receiver, Lane.CONTROL, bytes("heartbeat"));
             assertEquals(9, next(receiver).length);
@@ -93,16 +93,16 @@ class PeerLinkTest {
     }
 
     @Test
-    void anEmptyFrameArrives() throws Exception {
-        try (Served receiver = new Served()) {
+    void emptyFrameArrives() throws Exception {
+        try (TransportFixture receiver = new TransportFixture()) {
             send(receiver, Lane.CONTROL, new byte[0]);
             assertEquals(0, next(receiver).length);
         }
     }
 
     @Test
-    void bothDirectionsHaveTheirOwnLink() throws Exception {
-        try (Served other = new Served()) {
+    void eachDirectionHasItsOwnLink() throws Exception {
+        try (TransportFixture other = new TransportFixture()) {
             send(other, Lane.CONTROL, bytes("there"));
             assertEquals("there", text(next(other)));
             other.transport.send(sender.transport.address(), Lane.CONTROL, bytes("back"));
@@ -111,8 +111,8 @@ class PeerLinkTest {
     }
 
     @Test
-    void namesAreLookedUp() throws Exception {
-        try (Served receiver = new Served()) {
+    void peerHostNamesAreResolved() throws Exception {
+        try (TransportFixture receiver = new TransportFixture()) {
             String address = receiver.transport.address().replace("127.0.0.1", "localhost");
             sender.transport.send(address, Lane.CONTROL, bytes("hi"));
             assertEquals("hi", text(next(receiver)));
@@ -121,7 +121,7 @@ class PeerLinkTest {
 
     @Test
     void framesArriveAgainAfterThePeerRestarted() throws Exception {
-        Served receiver = new Served();
+        TransportFixture receiver = new TransportFixture();
         send(receiver, Lane.CONTROL, bytes("before"));
         assertEquals("before", text(next(receiver)));
         String address = receiver.transport.address();
@@ -130,19 +130,22 @@ class PeerLinkTest {
             sender.transport.send(address, Lane.CONTROL, bytes("lost"));
             return logged(Level.WARN) == 1;
         });
-        try (Served again = new Served(Served.options().address(address), true)) {
-            await().until(() -> {
-                sender.transport.send(address, Lane.CONTROL, bytes("after"));
-                byte[] frame = again.engine.frames.poll(); // a frame from the outage may have been queued for the new connection
-                return frame != null && text(frame).equals("after");
-            });
+        try (TransportFixture again =
+                new TransportFixture(TransportFixture.options().address(address), true)) {
+            await().until(
+                            () -> {
+                                sender.transport.send(address, Lane.CONTROL, bytes("after"));
+                                byte[] frame = again.engine.frames
+                                        .poll(); // a frame from the outage may have been queued for the new connection
+                                return frame != null && text(frame).equals("after");
+                            });
             await().until(() -> logged(Level.INFO) == 1);
             assertEquals(List.of(Level.WARN, Level.INFO), levels());
         }
     }
 
     @Test
-    void aPeerThatHasDiedIsReportedWithoutAnotherFrame() throws Exception {
+    void deadPeerIsReportedWithoutSendingAnotherFrame() throws Exception {
         Socket accepted;
         String address;
         try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -159,7 +162,7 @@ class PeerLinkTest {
     }
 
     @Test
-    void anOutageIsLoggedOnceHoweverLongItLasts() throws Exception {
+    void outageIsLoggedOnceHoweverLongItLasts() throws Exception {
         try (Socket deaf = new Socket()) {
             deaf.bind(new InetSocketAddress("127.0.0.1", 0)); // reserves the port without listening on it
             String nobody = "127.0.0.1:" + deaf.getLocalPort();
@@ -177,7 +180,7 @@ class PeerLinkTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"nonsense", "no.such.host.invalid:7481"})
-    void anAddressThatLeadsNowhereIsLoggedOnce(String address) {
+    void invalidOrUnresolvableAddressIsLoggedOnce(String address) {
         await().until(() -> {
             sender.transport.send(address, Lane.CONTROL, bytes("x"));
             return logged(Level.WARN) == 1;
@@ -185,7 +188,7 @@ class PeerLinkTest {
     }
 
     @Test
-    void whatIsNoNodeIsSaidToBeNone() throws Exception {
+    void serverThatIsNotAHuckNodeIsLoggedAsSuch() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             sender.transport.send("127.0.0.1:" + other.getLocalPort(), Lane.CONTROL, bytes("x"));
             try (Socket accepted = other.accept()) {
@@ -197,9 +200,9 @@ class PeerLinkTest {
     }
 
     @Test
-    void aPeerThatTakesFramesAndAcknowledgesNothingIsGivenUp() throws Exception {
+    void linkIsClosedIfThePeerAcknowledgesNothing() throws Exception {
         IoThreads threads = IoThreads.open();
-        Resolver resolver = new Resolver();
+        HostResolver resolver = new HostResolver();
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             long silence = TimeUnit.MILLISECONDS.toNanos(200);
             PeerLink link = new PeerLink(
@@ -210,12 +213,12 @@ class PeerLinkTest {
                     resolver,
                     silence,
                     true,
-                    Way.PLAIN,
+                    PeerHandshakeSettings.PLAIN,
                     () -> {});
-            link.send(Lane.CONTROL, Frame.of(bytes("x")));
+            link.send(Lane.CONTROL, OutboundFrame.of(bytes("x")));
             try (Socket accepted = other.accept()) {
                 await().until(() -> {
-                    link.send(Lane.CONTROL, Frame.of(bytes("x")));
+                    link.send(Lane.CONTROL, OutboundFrame.of(bytes("x")));
                     return logged(Level.WARN) == 1;
                 });
                 assertTrue(logged.list.get(0).getFormattedMessage().contains("acknowledges nothing"));
@@ -229,7 +232,7 @@ class PeerLinkTest {
     }
 
     @Test
-    void entriesOvertakeTheSnapshotThatWaits() throws Exception {
+    void entriesOvertakeQueuedSnapshotChunks() throws Exception {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             other.setReceiveBufferSize(4096);
             String address = "127.0.0.1:" + other.getLocalPort();
@@ -253,14 +256,14 @@ class PeerLinkTest {
 
     /** Otherwise a node that is processing a large command would miss heartbeats, and start an election. */
     @Test
-    void aFrameThatTheEngineTakesLongToReadHoldsUpNobodyButItsOwnLane() throws Exception {
-        try (Served receiver = new Served()) {
+    void slowLargeFrameDelaysNeitherControlFramesNorClients() throws Exception {
+        try (TransportFixture receiver = new TransportFixture()) {
             CountDownLatch read = new CountDownLatch(1);
-            receiver.engine.longFrames = read;
-            byte[] longFrame = numbered(1, LongWork.LONG + 1);
+            receiver.engine.largeFrameGate = read;
+            byte[] longFrame = numbered(1, LargeMessageExecutor.LARGE_BYTES + 1);
             send(receiver, Lane.APPEND, longFrame);
             send(receiver, Lane.APPEND, numbered(2, 40));
-            assertTrue(receiver.engine.longFrameCame.await(30, TimeUnit.SECONDS));
+            assertTrue(receiver.engine.largeFrameArrived.await(30, TimeUnit.SECONDS));
             send(receiver, Lane.CONTROL, numbered(3, 50));
             assertArrayEquals(numbered(3, 50), next(receiver));
             assertEquals("+PONG", receiver.connect().send("PING\r\n").line());
@@ -271,50 +274,50 @@ class PeerLinkTest {
     }
 
     @Test
-    void aFullLaneDropsAndLeavesRoomInTheOthers() {
-        LaneQueue queue = new LaneQueue();
-        byte[] half = new byte[(int) (LaneQueue.limit(Lane.SNAPSHOT) / 2)];
-        assertTrue(queue.offer(Lane.SNAPSHOT, Frame.of(half)));
-        assertTrue(queue.offer(Lane.SNAPSHOT, Frame.of(half)));
-        assertTrue(!queue.offer(Lane.SNAPSHOT, Frame.of(new byte[1])));
-        assertTrue(queue.offer(Lane.CONTROL, Frame.of(new byte[1])));
+    void fullLaneDropsFramesWithoutAffectingOtherLanes() {
+        PeerSendQueue queue = new PeerSendQueue();
+        byte[] half = new byte[(int) (PeerSendQueue.limit(Lane.SNAPSHOT) / 2)];
+        assertTrue(queue.offer(Lane.SNAPSHOT, OutboundFrame.of(half)));
+        assertTrue(queue.offer(Lane.SNAPSHOT, OutboundFrame.of(half)));
+        assertTrue(!queue.offer(Lane.SNAPSHOT, OutboundFrame.of(new byte[1])));
+        assertTrue(queue.offer(Lane.CONTROL, OutboundFrame.of(new byte[1])));
         assertEquals(1, queue.poll().remaining());
         queue.poll();
-        assertTrue(queue.offer(Lane.SNAPSHOT, Frame.of(half)));
+        assertTrue(queue.offer(Lane.SNAPSHOT, OutboundFrame.of(half)));
         queue.clear();
         assertNull(queue.poll());
     }
 
     @Test
-    void aFrameLongerThanALaneFitsIntoAnEmptyOne() {
-        LaneQueue queue = new LaneQueue();
-        assertTrue(queue.offer(Lane.CONTROL, Frame.of(new byte[(int) LaneQueue.limit(Lane.CONTROL) + 1])));
-        assertTrue(!queue.offer(Lane.CONTROL, Frame.of(new byte[1])));
+    void emptyLaneAcceptsAFrameLargerThanItsLimit() {
+        PeerSendQueue queue = new PeerSendQueue();
+        assertTrue(queue.offer(Lane.CONTROL, OutboundFrame.of(new byte[(int) PeerSendQueue.limit(Lane.CONTROL) + 1])));
+        assertTrue(!queue.offer(Lane.CONTROL, OutboundFrame.of(new byte[1])));
     }
 
     @Test
-    void aFrameOfAnnouncedLengthTakesNoMemoryAndAnImpossibleOneCloses() throws Exception {
+    void largeAnnouncedFrameIsAcceptedAndAnInvalidLengthClosesTheLink() throws Exception {
         String greeting = "\u00f5HK\u0001";
-        Wire patient = sender.connect().send(greeting + "\u0007\0\0\0x");
+        RawSocketClient patient = sender.connect().send(greeting + "\u0007\0\0\0x");
         assertEquals(
                 "",
-                sender.connect().send(greeting + "\u007f\u00ff\u00ff\u00ffx").rest());
+                sender.connect().send(greeting + "\u007f\u00ff\u00ff\u00ffx").readToEnd());
         assertEquals(
                 "",
-                sender.connect().send(greeting + "\u00ff\u00ff\u00ff\u00ffx").rest());
+                sender.connect().send(greeting + "\u00ff\u00ff\u00ff\u00ffx").readToEnd());
         assertEquals("\u0006", patient.read(1), "a partial frame must be acknowledged");
     }
 
     @Test
-    void anotherVersionOfTheLinkIsRefused() throws IOException {
+    void unsupportedLinkVersionIsRefused() throws IOException {
         assertEquals(
                 "-ERR a peer uses version 3 of the link, which this node doesn't support\r\n",
-                sender.connect().send("\u00f5HK\u0003\0\0\0\1x").rest());
+                sender.connect().send("\u00f5HK\u0003\0\0\0\1x").readToEnd());
     }
 
     @Test
-    void theGreetingMayComeByteByByte() throws Exception {
-        Wire wire = sender.connect();
+    void greetingMayArriveByteByByte() throws Exception {
+        RawSocketClient wire = sender.connect();
         for (String piece : "\u00f5HK\u0001\0\0\0\2hi".split("")) {
             wire.send(piece);
         }
@@ -322,13 +325,13 @@ class PeerLinkTest {
     }
 
     @Test
-    void whatOnlyBeginsLikeAPeerIsAClient() throws IOException {
+    void partialMatchOfTheGreetingIsTreatedAsAClient() throws IOException {
         assertTrue(sender.exchange("\u00f5HELLO\r\n").startsWith("-ERR unknown command"));
     }
 
     @Test
-    void closingSendsWhatWaits() throws Exception {
-        try (Served receiver = new Served()) {
+    void closeSendsTheQueuedFrames() throws Exception {
+        try (TransportFixture receiver = new TransportFixture()) {
             send(receiver, Lane.CONTROL, bytes("first"));
             next(receiver);
             send(receiver, Lane.CONTROL, bytes("last"));
@@ -337,11 +340,11 @@ class PeerLinkTest {
         }
     }
 
-    private void send(Served to, Lane lane, byte[] frame) {
+    private void send(TransportFixture to, Lane lane, byte[] frame) {
         sender.transport.send(to.transport.address(), lane, frame);
     }
 
-    private static byte[] next(Served at) throws InterruptedException {
+    private static byte[] next(TransportFixture at) throws InterruptedException {
         byte[] frame = at.engine.frames.poll(30, TimeUnit.SECONDS);
         if (frame == null) {
             throw new AssertionError("no frame has come");

@@ -49,7 +49,7 @@ class NettyCodecTest {
             new RedisArrayAggregator(1 << 20, 16));
 
     @Test
-    void requestsAreReadWhereverTheyAreSplit() throws ProtocolException {
+    void requestsAreDecodedWhereverTheyAreSplit() throws ProtocolException {
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
             List<List<String>> commands = new ArrayList<>();
@@ -65,7 +65,7 @@ class NettyCodecTest {
     }
 
     @Test
-    void repliesAreReadWhereverTheyAreSplit() {
+    void repliesAreDecodedWhereverTheyAreSplit() {
         for (int seed = 0; seed < SEEDS; seed++) {
             Random random = new Random(seed);
             ReplyBuffer buffer = new ReplyBuffer(64 << 20, () -> Long.MAX_VALUE);
@@ -83,8 +83,8 @@ class NettyCodecTest {
     }
 
     @Test
-    void longValuesAreReadInSingleBytes() throws ProtocolException {
-        for (int length : new int[] {64 << 10, ReplyBuffer.LONG + 1}) {
+    void largeValuesAreDecodedFromSingleBytes() throws ProtocolException {
+        for (int length : new int[] {64 << 10, ReplyBuffer.LARGE_REPLY_BYTES + 1}) {
             String value = "x".repeat(length);
 
             ByteBuf request = encode(new ArrayRedisMessage(List.of(bulk("echo"), bulk(value))));

@@ -17,13 +17,13 @@ class ReplyBufferTest {
     private final ReplyBuffer buffer = new ReplyBuffer(1 << 20, () -> room);
 
     @Test
-    void everyTypeHasItsShapeInResp2() {
+    void everyReplyTypeIsEncodedCorrectlyInResp2() {
         FakeEngine.types(buffer);
         assertEquals(lines("*10|+fine|-ERR no|:-7|$4|text|$-1|*-1|*2|$1|k|*1|:1|$3|2.5|:1|$5|hello|"), written());
     }
 
     @Test
-    void everyTypeHasItsShapeInResp3() {
+    void everyReplyTypeIsEncodedCorrectlyInResp3() {
         buffer.resp3(true);
         FakeEngine.types(buffer);
         assertEquals(lines("*10|+fine|-ERR no|:-7|$4|text|_|_|%1|$1|k|~1|:1|,2.5|#t|=9|txt:hello|"), written());
@@ -48,7 +48,7 @@ class ReplyBufferTest {
     }
 
     @Test
-    void decimalsAreShort() {
+    void doublesAreWrittenInShortForm() {
         buffer.resp3(true);
         double[] values = {3, -0.1, 1e20, 1e-9, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY, Double.NaN};
         for (double value : values) {
@@ -58,7 +58,7 @@ class ReplyBufferTest {
     }
 
     @Test
-    void decimalsThatAreTextStayAsTheyAre() {
+    void preformattedDecimalsAreWrittenUnchanged() {
         buffer.decimal("3.0e20");
         buffer.resp3(true);
         buffer.decimal("3.0e20");
@@ -66,7 +66,7 @@ class ReplyBufferTest {
     }
 
     @Test
-    void whatIsPushedHasATypeOfItsOwnInResp3() {
+    void pushMessagesHaveTheirOwnTypeOnlyInResp3() {
         buffer.push(2);
         buffer.resp3(true);
         buffer.push(2);
@@ -74,7 +74,7 @@ class ReplyBufferTest {
     }
 
     @Test
-    void entriesAreAMapInResp3AndPairsBefore() {
+    void entriesAreAMapInResp3AndPairsInResp2() {
         for (boolean resp3 : new boolean[] {false, true}) {
             buffer.resp3(resp3);
             buffer.entries(1);
@@ -86,7 +86,7 @@ class ReplyBufferTest {
     }
 
     @Test
-    void pairsAreArraysOfTheirOwnOnlyInResp3() {
+    void pairsAreNestedArraysOnlyInResp3() {
         for (boolean resp3 : new boolean[] {false, true}) {
             buffer.resp3(resp3);
             buffer.pairs(1);
@@ -98,7 +98,7 @@ class ReplyBufferTest {
     }
 
     @Test
-    void rewindTakesBackToTheMark() {
+    void rewindDiscardsOutputAfterTheMark() {
         buffer.ok();
         int mark = buffer.mark();
         buffer.array(2);
@@ -120,7 +120,7 @@ class ReplyBufferTest {
     }
 
     @Test
-    void messagesToASubscriberAreSentThoughRepliesAreMuted() {
+    void pushMessagesAreSentWhileRepliesAreMuted() {
         buffer.mute(true);
         buffer.integer(1);
         buffer.push(2);
@@ -131,7 +131,7 @@ class ReplyBufferTest {
     }
 
     @Test
-    void pastTheLimitEverythingIsDroppedAndNothingThrown() {
+    void overflowDiscardsAllRepliesWithoutThrowing() {
         buffer.bulk(new byte[1 << 19]);
         assertFalse(buffer.overflowed());
         buffer.bulk(new byte[1 << 19]);
@@ -142,7 +142,7 @@ class ReplyBufferTest {
     }
 
     @Test
-    void aStringLongerThanTheLimitIsWrittenAndWhatFollowsIt() {
+    void largeStringsDoNotCountTowardsTheOutputLimit() {
         buffer.array(3);
         buffer.bulk(new byte[3 << 20]);
         buffer.bulk(new byte[3 << 20]);
@@ -152,7 +152,7 @@ class ReplyBufferTest {
     }
 
     @Test
-    void aStringForWhichThereIsNoMemoryIsAnErrorInItsPlace() {
+    void stringWithoutMemoryIsReplacedByAnError() {
         room = 2 << 20;
         buffer.array(2);
         buffer.bulk(new byte[3 << 20]);
@@ -165,7 +165,7 @@ class ReplyBufferTest {
     }
 
     @Test
-    void aLongReplyOfManyElementsIsWrittenIfThereIsMemoryAndElseIsOneError() {
+    void largeAggregateIsWrittenIfMemoryAllowsAndElseBecomesOneError() {
         for (boolean resp3 : new boolean[] {false, true}) {
             buffer.resp3(resp3);
             room = 8 << 20;
@@ -208,7 +208,7 @@ class ReplyBufferTest {
     }
 
     @Test
-    void noErrorTakesThePlaceOfAMessage() {
+    void pushMessageIsNeverReplacedByAnError() {
         room = 2 << 20;
         buffer.push(1);
         buffer.bulk(new byte[3 << 20]);
@@ -216,7 +216,7 @@ class ReplyBufferTest {
     }
 
     @Test
-    void textIsUtf8() {
+    void textIsEncodedAsUtf8() {
         buffer.text("\u00e4\u20ac");
         assertEquals("$5\r\n\u00e4\u20ac\r\n", written());
     }

@@ -21,7 +21,7 @@ class RequestDecoderTest {
                     + "*3\r\n$3\r\nset\r\n$0\r\n\r\n$14\r\n*1\r\n$4\r\nPING\r\n   \r\n*1\r\n$4\r\nquit\r\n";
 
     @Test
-    void everyCutOfAStreamGivesTheSameCommands() {
+    void everySplitOfAStreamGivesTheSameCommands() {
         List<String> whole = decode(decoder(), STREAM);
         assertEquals(
                 List.of("[PING]", "[ECHO, he\r\no]", "[set, a b, c]", "[set, , *1\r\n$4\r\nPING\r\n]", "[quit]"),
@@ -41,12 +41,12 @@ class RequestDecoderTest {
     }
 
     @Test
-    void singleBytesGiveTheSameCommands() {
+    void byteByByteInputGivesTheSameCommands() {
         assertEquals(decode(decoder(), STREAM), decode(decoder(), STREAM.split("")));
     }
 
     @Test
-    void longCommandsInRandomPiecesArriveWhole() {
+    void largeCommandsInRandomChunksAreDecodedCompletely() {
         for (long seed = 0; seed < 20; seed++) {
             Random random = new Random(seed);
             StringBuilder stream = new StringBuilder();
@@ -77,7 +77,7 @@ class RequestDecoderTest {
     }
 
     @Test
-    void commandsKeepTheirBytesWhenMoreArrive() throws ProtocolException {
+    void decodedCommandsAreUnaffectedByLaterInput() throws ProtocolException {
         RequestDecoder decoder = decoder();
         decoder.append(
                 Unpooled.copiedBuffer("*2\r\n$4\r\necho\r\n$3\r\none\r\n*2\r\n$4\r\necho\r\n$3\r\nt", ISO_8859_1));
@@ -118,7 +118,7 @@ class RequestDecoderTest {
                 "GET 'a\\r\\n, unbalanced quotes in request",
                 "GET \"a\"b\\r\\n, unbalanced quotes in request",
             })
-    void malformedInputIsNamedInRedisWords(String input, String what) {
+    void malformedInputGivesTheRedisErrorMessage(String input, String what) {
         String stream = input.replace("\\r", "\r").replace("\\n", "\n");
         assertEquals("ERR Protocol error: " + what, failure(stream));
     }
@@ -127,18 +127,18 @@ class RequestDecoderTest {
     @ValueSource(
             strings = {"a,too big inline request", "*1,too big mbulk count string", "*1\r\n$1,too big bulk count string"
             })
-    void linesWithoutEndAreRefusedAtTheLimit(String input) {
+    void unterminatedLinesAreRejectedAtTheLengthLimit(String input) {
         String begin = input.substring(0, input.indexOf(','));
         String what = input.substring(input.indexOf(',') + 1);
         int line = begin.length() - begin.lastIndexOf('\n') - 1;
-        String full = begin + "1".repeat(RequestDecoder.LINE_LIMIT - line);
+        String full = begin + "1".repeat(RequestDecoder.MAX_LINE_BYTES - line);
         assertEquals(List.of(), decode(decoder(), full));
         assertEquals("ERR Protocol error: " + what, failure(full + "1"));
         assertEquals("ERR Protocol error: " + what, failure(full + "11\r\n"));
     }
 
     @Test
-    void aCommandIsBoundedAsAWhole() {
+    void sizeLimitAppliesToTheWholeCommand() {
         RequestDecoder decoder = new RequestDecoder(1000, 1024);
         String part = "$400\r\n" + "x".repeat(400) + "\r\n";
         ProtocolException refused =
@@ -149,41 +149,41 @@ class RequestDecoderTest {
     }
 
     @Test
-    void memoryFollowsWhatArrivedAndNotWhatWasAnnounced() throws ProtocolException {
+    void memoryGrowsWithReceivedBytesNotAnnouncedLength() throws ProtocolException {
         RequestDecoder decoder = decoder();
         assertEquals(List.of(), decodeOrThrow(decoder, "*1048576\r\n$60000000\r\nabc"));
-        assertTrue(decoder.held() < 1000, "holds " + decoder.held());
-        assertTrue(decoder.midway());
+        assertTrue(decoder.heldBytes() < 1000, "holds " + decoder.heldBytes());
+        assertTrue(decoder.hasPartialCommand());
     }
 
     @Test
-    void whatIsHeldIncludesThePlacesOfArguments() throws ProtocolException {
+    void heldMemoryIncludesTheArgumentOffsets() throws ProtocolException {
         RequestDecoder decoder = decoder();
         String arguments = "$0\r\n\r\n".repeat(100_000);
         decodeOrThrow(decoder, "*1048576\r\n" + arguments);
-        assertTrue(decoder.held() > arguments.length() + 2 * 4 * 100_000, "holds " + decoder.held());
+        assertTrue(decoder.heldBytes() > arguments.length() + 2 * 4 * 100_000, "holds " + decoder.heldBytes());
     }
 
     @Test
-    void shortRestOfAReadDoesNotHoldTheCommandsBeforeIt() throws ProtocolException {
+    void shortPartialCommandDoesNotRetainEarlierCommands() throws ProtocolException {
         RequestDecoder decoder = decoder();
         decodeOrThrow(decoder, "PING\r\n".repeat(10_000) + "*2\r\n$4\r\necho\r\n$3\r\nt");
-        assertTrue(decoder.held() < 1000, "holds " + decoder.held());
+        assertTrue(decoder.heldBytes() < 1000, "holds " + decoder.heldBytes());
         assertEquals(List.of("[echo, two]", "[PING]"), decodeOrThrow(decoder, "wo\r\nPING\r\n"));
     }
 
     @Test
-    void whatMoreBytesWouldTakeIsKnownBefore() throws ProtocolException {
+    void decoderPredictsItsMemoryAfterMoreInput() throws ProtocolException {
         RequestDecoder decoder = decoder();
         decodeOrThrow(decoder, "*2\r\n$3\r\nset\r\n$60000000\r\n" + "x".repeat(1_000_000));
-        int needed = decoder.heldWith(1000);
+        int needed = decoder.heldBytesWith(1000);
         decodeOrThrow(decoder, "x".repeat(1000));
-        assertEquals(needed, decoder.held());
+        assertEquals(needed, decoder.heldBytes());
         assertTrue(needed > 2_000_000, "it grows by doubling: " + needed);
     }
 
     @Test
-    void aLongValueTakesLittleMoreThanItsLength() throws ProtocolException {
+    void largeValueUsesLittleMoreMemoryThanItsLength() throws ProtocolException {
         RequestDecoder decoder = decoder();
         int length = 3_000_000;
         decodeOrThrow(decoder, "*2\r\n$3\r\nset\r\n$" + length + "\r\n");
@@ -191,15 +191,15 @@ class RequestDecoderTest {
         for (int i = 0; i < length / 1000; i++) {
             decodeOrThrow(decoder, piece);
         }
-        assertTrue(decoder.held() < length + 100, "holds " + decoder.held());
+        assertTrue(decoder.heldBytes() < length + 100, "holds " + decoder.heldBytes());
         assertEquals(1, decodeOrThrow(decoder, "\r\n").size());
     }
 
     @Test
-    void nothingIsHeldBetweenCommands() throws ProtocolException {
+    void decoderHoldsNoMemoryBetweenCommands() throws ProtocolException {
         RequestDecoder decoder = decoder();
         decodeOrThrow(decoder, STREAM);
-        assertEquals(0, decoder.held());
+        assertEquals(0, decoder.heldBytes());
     }
 
     private static RequestDecoder decoder() {

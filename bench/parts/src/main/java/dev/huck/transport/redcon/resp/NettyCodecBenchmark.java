@@ -1,6 +1,6 @@
 package dev.huck.transport.redcon.resp;
 
-import dev.huck.bench.parts.Sets;
+import dev.huck.bench.parts.SetWorkload;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -28,9 +28,9 @@ import org.openjdk.jmh.infra.Blackhole;
  * netty-codec-redis, configured as its documentation recommends.
  */
 @State(Scope.Thread)
-@OperationsPerInvocation(Sets.TOGETHER)
+@OperationsPerInvocation(SetWorkload.BATCH_SIZE)
 public class NettyCodecBenchmark {
-    private final Socket socket = new Socket();
+    private final DiscardingSocket socket = new DiscardingSocket();
     private final EmbeddedChannel channel = new EmbeddedChannel(
             socket,
             new RedisEncoder(),
@@ -38,11 +38,11 @@ public class NettyCodecBenchmark {
             new RedisBulkStringAggregator(),
             new RedisArrayAggregator(1 << 20, 1));
     private final ByteBuf read;
-    private final byte[] value = Sets.value();
+    private final byte[] value = SetWorkload.value();
 
     /** Puts the requests in a direct buffer, like the buffer of a socket. */
     public NettyCodecBenchmark() {
-        byte[] pipeline = Sets.pipeline();
+        byte[] pipeline = SetWorkload.pipeline();
         read = Unpooled.wrappedBuffer(
                 ByteBuffer.allocateDirect(pipeline.length).put(pipeline).flip());
     }
@@ -60,7 +60,7 @@ public class NettyCodecBenchmark {
     /** Encodes the replies to a pipeline of SETs. */
     @Benchmark
     public int ok() {
-        for (int i = 0; i < Sets.TOGETHER; i++) {
+        for (int i = 0; i < SetWorkload.BATCH_SIZE; i++) {
             write(FixedRedisMessagePool.INSTANCE.getSimpleString(RedisReplyKey.OK));
         }
         return socket.flushed();
@@ -69,7 +69,7 @@ public class NettyCodecBenchmark {
     /** Encodes the replies to a pipeline of GETs. */
     @Benchmark
     public int value() {
-        for (int i = 0; i < Sets.TOGETHER; i++) {
+        for (int i = 0; i < SetWorkload.BATCH_SIZE; i++) {
             write(new FullBulkStringRedisMessage(Unpooled.wrappedBuffer(value)));
         }
         return socket.flushed();
@@ -81,7 +81,7 @@ public class NettyCodecBenchmark {
     }
 
     /** Discards the encoder's buffers, so the cost of sending many small buffers is not measured. */
-    private static final class Socket extends ChannelOutboundHandlerAdapter {
+    private static final class DiscardingSocket extends ChannelOutboundHandlerAdapter {
         private int bytes;
 
         @Override

@@ -1,6 +1,6 @@
 package dev.huck.transport.redcon.resp;
 
-import dev.huck.bench.parts.Sets;
+import dev.huck.bench.parts.SetWorkload;
 import dev.huck.raft.api.Command;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -19,14 +19,14 @@ public class RequestDecoderBenchmark {
 
     /** Puts the requests in a direct buffer, like the buffer of a socket. */
     public RequestDecoderBenchmark() {
-        byte[] pipeline = Sets.pipeline();
+        byte[] pipeline = SetWorkload.pipeline();
         read = Unpooled.wrappedBuffer(
                 ByteBuffer.allocateDirect(pipeline.length).put(pipeline).flip());
     }
 
     /** Decodes a pipeline of SETs. */
     @Benchmark
-    @OperationsPerInvocation(Sets.TOGETHER)
+    @OperationsPerInvocation(SetWorkload.BATCH_SIZE)
     public void decode(Blackhole commands) throws ProtocolException {
         decoder.append(read.readerIndex(0));
         for (Command command = decoder.next(); command != null; command = decoder.next()) {

@@ -1,6 +1,6 @@
 package dev.huck.coordination.tree.state;
 
-import dev.huck.coordination.part.PathArgument;
+import dev.huck.coordination.feature.PathArgument;
 import dev.huck.raft.api.Command;
 import java.util.List;
 
@@ -48,13 +48,13 @@ public record TreePath(String text, List<String> names) {
     }
 
     /** Returns the path of the ancestor at the given depth. */
-    public TreePath first(int depth) {
+    public TreePath prefix(int depth) {
         return depth == 0
                 ? ROOT
                 : new TreePath("/" + String.join("/", names.subList(0, depth)), names.subList(0, depth));
     }
 
-    public static String below(String path, String name) {
+    public static String child(String path, String name) {
         return path.equals("/") ? path + name : path + "/" + name;
     }
 

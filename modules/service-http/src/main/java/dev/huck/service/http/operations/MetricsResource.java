@@ -19,7 +19,7 @@ final class MetricsResource implements Resource {
         return CompletableFuture.completedFuture(
                 request.mayWatch()
                         ? Response.of(
-                                200, TYPE, PrometheusText.of(request.node().measurements()))
+                                200, TYPE, PrometheusFormatter.of(request.node().measurements()))
                         : Response.error(DENIED));
     }
 

@@ -14,8 +14,8 @@ public final class OperationsResources implements ResourceProvider {
     @Override
     public Map<String, Resource> open(Node node) {
         return Map.of(
-                "/livez", HealthResource.live(),
+                "/livez", HealthCheckResource.live(),
                 "/metrics", new MetricsResource(),
-                "/readyz", HealthResource.ready());
+                "/readyz", HealthCheckResource.ready());
     }
 }

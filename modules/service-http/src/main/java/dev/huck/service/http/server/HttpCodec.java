@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Decodes requests and encodes responses with Netty, in an embedded channel. The node's transport owns the socket. */
 final class HttpCodec {
-    private static final int LONGEST_LINE = 4 << 10;
-    private static final int LONGEST_HEADERS = 8 << 10;
+    private static final int MAX_REQUEST_LINE_BYTES = 4 << 10;
+    private static final int MAX_HEADER_BYTES = 8 << 10;
 
     private final EmbeddedChannel channel = new EmbeddedChannel(
             new HttpRequestDecoder(new HttpDecoderConfig()
-                    .setMaxInitialLineLength(LONGEST_LINE)
-                    .setMaxHeaderSize(LONGEST_HEADERS)),
+                    .setMaxInitialLineLength(MAX_REQUEST_LINE_BYTES)
+                    .setMaxHeaderSize(MAX_HEADER_BYTES)),
             new HttpResponseEncoder());
 
     /** Feeds bytes from the client into the decoder. */
@@ -41,7 +41,7 @@ final class HttpCodec {
     }
 
     /** Encodes a 100 Continue response, which tells the client to send the body. */
-    void proceed(Consumer<ByteBuffer> out) {
+    void writeContinue(Consumer<ByteBuffer> out) {
         write(new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE), out);
     }
 
@@ -51,17 +51,17 @@ final class HttpCodec {
      *
      * @param keepAlive whether another request may follow
      */
-    void write(HttpRequest request, Response answer, boolean keepAlive, Consumer<ByteBuffer> out) {
+    void write(HttpRequest request, Response reply, boolean keepAlive, Consumer<ByteBuffer> out) {
         boolean isHead = request.method().name().equals("HEAD");
         FullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1,
-                HttpResponseStatus.valueOf(answer.status()),
-                isHead ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(answer.body()));
+                HttpResponseStatus.valueOf(reply.status()),
+                isHead ? Unpooled.EMPTY_BUFFER : Unpooled.wrappedBuffer(reply.body()));
         response.headers().set(HttpHeaderNames.CACHE_CONTROL, "no-store").set("x-content-type-options", "nosniff");
-        if (answer.source() == null && answer.status() != HttpResponseStatus.NO_CONTENT.code()) {
-            response.headers().set(HttpHeaderNames.CONTENT_LENGTH, answer.body().length);
+        if (reply.source() == null && reply.status() != HttpResponseStatus.NO_CONTENT.code()) {
+            response.headers().set(HttpHeaderNames.CONTENT_LENGTH, reply.body().length);
         }
-        answer.headers().forEach((name, value) -> response.headers().set(name, value));
+        reply.headers().forEach((name, value) -> response.headers().set(name, value));
         HttpUtil.setKeepAlive(response.headers(), request.protocolVersion(), keepAlive);
         write(response, out);
     }

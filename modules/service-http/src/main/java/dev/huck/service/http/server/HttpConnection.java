@@ -32,22 +32,22 @@ final class HttpConnection implements ByteHandler {
      * The idle timeout between requests, as a multiple of the first request's timeout. Prometheus scrapes at least once
      * a minute.
      */
-    private static final int NEXT = 12;
+    private static final int IDLE_TIMEOUT_FACTOR = 12;
 
     private final ByteConnection connection;
-    private final Resources resources;
-    private final Login login;
-    private final long patience;
+    private final HttpRouter resources;
+    private final HttpAuthenticator authenticator;
+    private final long requestTimeout;
     private final HttpCodec codec = new HttpCodec();
 
     /** The request whose body is arriving; null if there is none. */
-    private @Nullable Exchange exchange;
+    private @Nullable IncomingRequest pendingRequest;
 
     /** The producer of the current streaming response; null if there is none. */
     private @Nullable StreamSource source;
 
     /** Counts the completely received requests, so that the timeout check can see progress. */
-    private long arrived;
+    private long completedRequests;
 
     private boolean isBusy;
     private boolean isClosed;
@@ -55,35 +55,35 @@ final class HttpConnection implements ByteHandler {
     /**
      * Takes over a connection from the transport.
      *
-     * @param patience how long the client may take to send its first request
+     * @param requestTimeout how long the client may take to send its first request
      */
-    HttpConnection(ByteConnection connection, Resources resources, Duration patience) {
+    HttpConnection(ByteConnection connection, HttpRouter resources, Duration requestTimeout) {
         this.connection = connection;
         this.resources = resources;
-        this.login = new Login(connection);
-        this.patience = patience.toMillis();
-        expect(this.patience);
+        this.authenticator = new HttpAuthenticator(connection);
+        this.requestTimeout = requestTimeout.toMillis();
+        scheduleTimeout(this.requestTimeout);
     }
 
     /**
      * Closes the connection unless a request is completed within the given time, so that partial requests can't use up
      * connection slots.
      */
-    private void expect(long millis) {
-        long before = arrived;
+    private void scheduleTimeout(long millis) {
+        long before = completedRequests;
         CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(() -> look(before));
+                .execute(() -> checkTimeout(before));
     }
 
-    private synchronized void look(long before) {
+    private synchronized void checkTimeout(long before) {
         if (isClosed || source != null) {
             return;
         }
-        if (arrived == before && !isBusy) {
+        if (completedRequests == before && !isBusy) {
             connection.close();
             end();
         } else {
-            expect(exchange == null ? NEXT * patience : patience);
+            scheduleTimeout(pendingRequest == null ? IDLE_TIMEOUT_FACTOR * requestTimeout : requestTimeout);
         }
     }
 
@@ -91,7 +91,7 @@ final class HttpConnection implements ByteHandler {
     public synchronized void received(ByteBuffer bytes) {
         if (!isClosed && source == null) { // Input is ignored during a streaming response.
             codec.received(bytes);
-            proceed();
+            processInput();
         }
     }
 
@@ -100,7 +100,7 @@ final class HttpConnection implements ByteHandler {
         if (source != null) {
             source.writable();
         } else {
-            proceed();
+            processInput();
         }
     }
 
@@ -122,7 +122,7 @@ final class HttpConnection implements ByteHandler {
     }
 
     /** Processes the received input, as long as the client keeps reading its responses. */
-    private void proceed() {
+    private void processInput() {
         while (!isBusy && !isClosed && source == null && connection.isWritable()) {
             Object next = codec.next();
             if (next == null) {
@@ -130,7 +130,7 @@ final class HttpConnection implements ByteHandler {
                 return;
             }
             try {
-                take(next);
+                handlePart(next);
             } finally {
                 ReferenceCountUtil.release(next);
             }
@@ -138,21 +138,21 @@ final class HttpConnection implements ByteHandler {
         connection.setReading(isClosed || source != null); // Keep reading, to notice a disconnect.
     }
 
-    private void take(Object part) {
+    private void handlePart(Object part) {
         if (part instanceof HttpRequest head) {
-            begin(head);
+            handleHeaders(head);
         }
-        Exchange current = exchange;
+        IncomingRequest current = pendingRequest;
         if (part instanceof HttpContent content && current != null) {
             if (content.decoderResult().isFailure()) {
                 refuse(current.head(), Response.text(400, "the request's body is not valid"));
-            } else if (!current.add(content.content())) {
+            } else if (!current.appendBody(content.content())) {
                 refuse(current.head(), tooLong(current.resource()));
             } else if (part instanceof LastHttpContent) {
-                exchange = null;
-                arrived++;
+                pendingRequest = null;
+                completedRequests++;
                 current.complete();
-                after(answer(current), answer -> finish(current, answer));
+                whenDone(answer(current), answer -> finish(current, answer));
             }
         }
     }
@@ -162,36 +162,36 @@ final class HttpConnection implements ByteHandler {
     }
 
     /** Checks a request's headers, and either refuses the request or accepts its body. */
-    private void begin(HttpRequest head) {
+    private void handleHeaders(HttpRequest head) {
         if (head.decoderResult().isFailure()) {
             refuse(head, Response.text(400, "this is not a valid request, or its headers are longer than 8 KiB"));
             return;
         }
-        Exchange begun;
+        IncomingRequest begun;
         try {
-            begun = new Exchange(connection, head, resources);
+            begun = new IncomingRequest(connection, head, resources);
         } catch (IllegalArgumentException e) {
             refuse(head, Response.text(400, "the path or the query is not valid: use percent-encoded UTF-8"));
             return;
         }
         Resource resource = begun.resource();
-        Response refusal = Strangers.refusal(head.headers(), connection, resource.changes(begun.method()));
+        Response refusal = OriginCheck.refusal(head.headers(), connection, resource.changes(begun.method()));
         if (refusal != null) {
             refuse(head, refusal);
             return;
         }
-        exchange = begun;
+        pendingRequest = begun;
         if (resource.isOpen()) {
             expectBody(begun);
         } else {
-            after(
-                    login.as(
+            whenDone(
+                    authenticator.authenticate(
                             head.headers().get(HttpHeaderNames.AUTHORIZATION),
-                            begun.hasBodyBeyond(Resource.SHORT_BODY)),
-                    known -> {
-                        Optional<Response> stranger = known.join();
-                        if (stranger.isPresent()) {
-                            refuse(head, stranger.get());
+                            begun.bodyMayExceed(Resource.SHORT_BODY)),
+                    loginResult -> {
+                        Optional<Response> loginFailure = loginResult.join();
+                        if (loginFailure.isPresent()) {
+                            refuse(head, loginFailure.get());
                         } else {
                             expectBody(begun);
                         }
@@ -199,18 +199,18 @@ final class HttpConnection implements ByteHandler {
         }
     }
 
-    private void expectBody(Exchange begun) {
+    private void expectBody(IncomingRequest begun) {
         if (isClosed) {
             return;
         }
         if (HttpUtil.getContentLength(begun.head(), 0L) > begun.resource().longestBody()) {
             refuse(begun.head(), tooLong(begun.resource()));
         } else if (HttpUtil.is100ContinueExpected(begun.head())) {
-            codec.proceed(connection::write);
+            codec.writeContinue(connection::write);
         }
     }
 
-    private static CompletionStage<Response> answer(Exchange current) {
+    private static CompletionStage<Response> answer(IncomingRequest current) {
         try {
             return current.resource().answer(current);
         } catch (RuntimeException e) {
@@ -223,7 +223,7 @@ final class HttpConnection implements ByteHandler {
      * then.
      */
     @SuppressWarnings("FutureReturnValueIgnored") // The returned future is not needed.
-    private <T> void after(CompletionStage<T> stage, Consumer<CompletableFuture<T>> next) {
+    private <T> void whenDone(CompletionStage<T> stage, Consumer<CompletableFuture<T>> next) {
         CompletableFuture<T> result = stage.toCompletableFuture();
         if (result.isDone()) {
             next.accept(result);
@@ -236,21 +236,21 @@ final class HttpConnection implements ByteHandler {
     private synchronized void resume(Runnable next) {
         isBusy = false;
         next.run();
-        proceed();
+        processInput();
     }
 
-    private void finish(Exchange current, CompletableFuture<Response> result) {
-        StreamSource rest = null;
+    private void finish(IncomingRequest current, CompletableFuture<Response> result) {
+        StreamSource streamSource = null;
         try {
             Response answer = result.join();
-            rest = answer.source();
+            streamSource = answer.source();
             write(current.head(), answer, HttpUtil.isKeepAlive(current.head()));
         } catch (RuntimeException e) {
             log.error("{} {} failed", current.method(), current.path(), e);
             refuse(current.head(), Response.text(500, "the request failed; the node's log says why"));
         }
-        if (rest != null) {
-            open(rest);
+        if (streamSource != null) {
+            open(streamSource);
         }
     }
 
@@ -271,15 +271,15 @@ final class HttpConnection implements ByteHandler {
         }
     }
 
-    private void open(StreamSource rest) {
+    private void open(StreamSource streamSource) {
         if (isClosed) {
-            rest.closed();
+            streamSource.closed();
             return;
         }
-        source = rest;
+        source = streamSource;
         codec.close();
         try {
-            rest.opened(new OpenStream(connection));
+            streamSource.opened(new ConnectionStream(connection));
         } catch (RuntimeException e) {
             log.error("a stream failed as it began", e);
             connection.close();
@@ -290,7 +290,7 @@ final class HttpConnection implements ByteHandler {
      * Writes directly to the connection without taking this class's lock, because event producers call it while holding
      * their own locks.
      */
-    private record OpenStream(ByteConnection connection) implements Stream {
+    private record ConnectionStream(ByteConnection connection) implements Stream {
         @Override
         public void write(ByteBuffer bytes) {
             connection.write(bytes);

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
  * Redis command.
  */
 public final class HttpProtocol implements Protocol {
-    private static final Pattern BEGINNING = Pattern.compile("[A-Z]{3,7} /");
-    private static final int LONGEST_BEGINNING = 9;
-    private static final Pattern REQUEST = Pattern.compile("[A-Z]{3,7} /[^ ]* HTTP/1\\.[01]\r?");
+    private static final Pattern REQUEST_PREFIX = Pattern.compile("[A-Z]{3,7} /");
+    private static final int MAX_PREFIX_LENGTH = 9;
+    private static final Pattern REQUEST_LINE = Pattern.compile("[A-Z]{3,7} /[^ ]* HTTP/1\\.[01]\r?");
 
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
     /** The routes of the transport's node; null until the first HTTP client connects. */
-    private @Nullable Resources resources;
+    private @Nullable HttpRouter resources;
 
     /** Called by {@link java.util.ServiceLoader}. */
     public HttpProtocol() {}
@@ -36,13 +36,14 @@ public final class HttpProtocol implements Protocol {
         String text = StandardCharsets.ISO_8859_1.decode(start.duplicate()).toString();
         int end = text.indexOf('\n');
         if (end >= 0) {
-            return REQUEST.matcher(text.substring(0, end)).matches() ? Match.YES : Match.NO;
+            return REQUEST_LINE.matcher(text.substring(0, end)).matches() ? Match.YES : Match.NO;
         }
-        boolean begins = BEGINNING.matcher(text).lookingAt() || (text.length() < LONGEST_BEGINNING && mayBegin(text));
+        boolean begins = REQUEST_PREFIX.matcher(text).lookingAt()
+                || (text.length() < MAX_PREFIX_LENGTH && mayBeRequestPrefix(text));
         return begins ? Match.UNDECIDED : Match.NO;
     }
 
-    private static boolean mayBegin(String text) {
+    private static boolean mayBeRequestPrefix(String text) {
         int letters = 0;
         while (letters < text.length() && text.charAt(letters) >= 'A' && text.charAt(letters) <= 'Z') {
             letters++;
@@ -53,13 +54,13 @@ public final class HttpProtocol implements Protocol {
 
     @Override
     public ByteHandler connected(ByteConnection connection) {
-        return new HttpConnection(connection, resources(connection), PATIENCE);
+        return new HttpConnection(connection, resources(connection), REQUEST_TIMEOUT);
     }
 
-    private synchronized Resources resources(ByteConnection connection) {
-        Resources known = resources;
+    private synchronized HttpRouter resources(ByteConnection connection) {
+        HttpRouter known = resources;
         if (known == null) {
-            known = Resources.of(connection.node());
+            known = HttpRouter.of(connection.node());
             resources = known;
         }
         return known;

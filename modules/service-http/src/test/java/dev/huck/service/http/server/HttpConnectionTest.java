@@ -17,17 +17,17 @@ import org.junit.jupiter.api.Test;
 
 /** Tests timing and flow control with a fake connection, because a real node shows these cases only by chance. */
 class HttpConnectionTest {
-    private static final Duration LONG = Duration.ofMinutes(5);
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(5);
 
-    private final Connection connection = new Connection();
+    private final FakeConnection connection = new FakeConnection();
     private final CompletableFuture<Response> slow = new CompletableFuture<>();
-    private final Resources resources = new Resources(Map.of("/slow", request -> slow, "/broken", request -> {
+    private final HttpRouter resources = new HttpRouter(Map.of("/slow", request -> slow, "/broken", request -> {
         throw new IllegalStateException("a bug");
     }));
 
     /** A connection without a socket that records what is written to it. */
-    private static final class Connection implements ByteConnection {
-        final LinkedBlockingQueue<String> told = new LinkedBlockingQueue<>();
+    private static final class FakeConnection implements ByteConnection {
+        final LinkedBlockingQueue<String> output = new LinkedBlockingQueue<>();
         volatile boolean writable = true;
         volatile boolean reading = true;
 
@@ -43,7 +43,7 @@ class HttpConnectionTest {
 
         @Override
         public void write(ByteBuffer bytes) {
-            told.add(StandardCharsets.UTF_8.decode(bytes).toString());
+            output.add(StandardCharsets.UTF_8.decode(bytes).toString());
         }
 
         @Override
@@ -58,11 +58,11 @@ class HttpConnectionTest {
 
         @Override
         public void close() {
-            told.add("closed");
+            output.add("closed");
         }
 
         String next() throws InterruptedException {
-            return String.valueOf(told.poll(30, TimeUnit.SECONDS));
+            return String.valueOf(output.poll(30, TimeUnit.SECONDS));
         }
     }
 
@@ -71,19 +71,19 @@ class HttpConnectionTest {
     }
 
     @Test
-    void halfARequestIsNotWaitedForTooLong() throws Exception {
+    void partialRequestTimesOut() throws Exception {
         HttpConnection http = new HttpConnection(connection, resources, Duration.ofMillis(50));
         http.received(bytes("GET /slow HTTP/1.1|Host: "));
         assertEquals("closed", connection.next());
         http.received(bytes("a||"));
-        assertTrue(connection.told.isEmpty());
+        assertTrue(connection.output.isEmpty());
     }
 
     @Test
-    void theNextRequestWaitsForTheAnswerToTheOneBefore() throws Exception {
-        HttpConnection http = new HttpConnection(connection, resources, LONG);
+    void pipelinedRequestWaitsForThePreviousResponse() throws Exception {
+        HttpConnection http = new HttpConnection(connection, resources, LONG_TIMEOUT);
         http.received(bytes("GET /slow HTTP/1.1||GET /x HTTP/1.1||"));
-        assertTrue(connection.told.isEmpty());
+        assertTrue(connection.output.isEmpty());
         assertEquals(false, connection.reading);
         slow.complete(Response.text(200, "at last"));
         assertTrue(connection.next().endsWith("\r\n\r\nat last\n"));
@@ -92,11 +92,11 @@ class HttpConnectionTest {
     }
 
     @Test
-    void aClientThatDoesNotReadIsNotAnswered() throws Exception {
-        HttpConnection http = new HttpConnection(connection, resources, LONG);
+    void requestsAreNotProcessedWhileTheClientDoesNotRead() throws Exception {
+        HttpConnection http = new HttpConnection(connection, resources, LONG_TIMEOUT);
         connection.writable = false;
         http.received(bytes("GET /x HTTP/1.1||"));
-        assertTrue(connection.told.isEmpty());
+        assertTrue(connection.output.isEmpty());
         assertEquals(false, connection.reading);
         connection.writable = true;
         http.writable();
@@ -104,8 +104,8 @@ class HttpConnectionTest {
     }
 
     @Test
-    void aBugOfOursIsAnAnswerToo() throws Exception {
-        HttpConnection http = new HttpConnection(connection, resources, LONG);
+    void exceptionInAResourceYieldsStatus500() throws Exception {
+        HttpConnection http = new HttpConnection(connection, resources, LONG_TIMEOUT);
         http.received(bytes("GET /broken HTTP/1.1||"));
         assertTrue(connection.next().startsWith("HTTP/1.1 500 "));
     }

@@ -33,13 +33,13 @@ class HttpProtocolTest {
         "*1|$4|PING|,NO",
         "GET /metrics HTTP/2.0|,NO"
     })
-    void isKnownByItsWholeFirstLine(String start, Match expected) {
+    void httpIsRecognisedByItsCompleteFirstLine(String start, Match expected) {
         assertEquals(expected, match(start));
     }
 
     /** Protocol detection must not depend on where the network splits the first line. */
     @Test
-    void noPieceOfARequestIsTakenForSomethingElse() {
+    void everyPrefixOfARequestLineIsUndecided() {
         String line = "OPTIONS /a HTTP/1.1|";
         for (int end = 1; end < line.length(); end++) {
             assertEquals(Match.UNDECIDED, match(line.substring(0, end)), line.substring(0, end));

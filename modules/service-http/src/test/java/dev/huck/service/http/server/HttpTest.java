@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.service.http.Served;
+import dev.huck.service.http.HttpTestNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -20,11 +20,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class HttpTest {
-    private static Served served;
+    private static HttpTestNode served;
 
     @BeforeAll
     static void open(@TempDir Path folder) throws Exception {
-        served = new Served(folder, options -> options);
+        served = new HttpTestNode(folder, options -> options);
     }
 
     @AfterAll
@@ -59,7 +59,7 @@ class HttpTest {
     }
 
     @Test
-    void aNodeThatLeadsIsAliveAndReady() throws Exception {
+    void leaderIsAliveAndReady() throws Exception {
         assertTrue(body(served.get("/livez")).startsWith("alive\n"));
         String ready = served.get("/readyz");
         assertStatus(200, ready);
@@ -68,18 +68,18 @@ class HttpTest {
     }
 
     @Test
-    void whatIsNotThereIsSaid() throws Exception {
+    void unknownPathYields404AndUnsupportedMethodYields405() throws Exception {
         String missing = served.get("/nothing");
         assertStatus(404, missing);
         assertTrue(body(missing).contains("/livez, /metrics, /page/*"), missing);
-        String wrong = served.ask("PUT /metrics HTTP/1.1|Host: localhost|Connection: close|Content-Length: 0||");
+        String wrong = served.exchange("PUT /metrics HTTP/1.1|Host: localhost|Connection: close|Content-Length: 0||");
         assertStatus(405, wrong);
         assertTrue(wrong.contains("\r\nallow: GET, HEAD, OPTIONS\r\n"), wrong);
     }
 
     @Test
-    void headTellsOnlyTheLength() throws Exception {
-        String head = served.ask("HEAD /livez HTTP/1.1|Host: localhost|Connection: close||");
+    void headResponseHasTheContentLengthButNoBody() throws Exception {
+        String head = served.exchange("HEAD /livez HTTP/1.1|Host: localhost|Connection: close||");
         assertStatus(200, head);
         assertEquals("", body(head));
         assertEquals(
@@ -95,21 +95,21 @@ class HttpTest {
     void requestsOnOneConnectionAreAnsweredInOrder() throws Exception {
         String requests =
                 "GET /livez HTTP/1.1|Host: a||GET /x HTTP/1.1|Host: a||".repeat(200) + "GET /livez HTTP/1.0||";
-        String answers = served.ask(requests);
+        String answers = served.exchange(requests);
         assertEquals(401, answers.split("HTTP/1.1 ", -1).length - 1, answers);
         assertTrue(answers.matches("(?s)(HTTP/1.1 200 .*?alive.*?HTTP/1.1 404 .*?){200}HTTP/1.1 200 .*"));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1:7481", "localhost:1", "[::1]:7481", "huck-0", "x.localhost"})
-    void hostsThatOnlyAnOperatorCanNameAreServed(String host) throws Exception {
-        assertStatus(200, served.ask("GET /livez HTTP/1.1|Host: " + host + "|Connection: close||"));
+    void hostNamesThatAnAttackerCannotRegisterAreAccepted(String host) throws Exception {
+        assertStatus(200, served.exchange("GET /livez HTTP/1.1|Host: " + host + "|Connection: close||"));
     }
 
     /** With DNS rebinding, a page of {@code evil.example} can point that name at the visitor's own computer. */
     @Test
-    void pagesOfOtherSitesLearnNothing() throws Exception {
-        String renamed = served.ask("GET /metrics HTTP/1.1|Host: evil.example:7481|Connection: close||");
+    void crossSiteAndDnsRebindingRequestsAreRefused() throws Exception {
+        String renamed = served.exchange("GET /metrics HTTP/1.1|Host: evil.example:7481|Connection: close||");
         assertStatus(421, renamed);
         assertFalse(renamed.contains("huck_"));
         assertStatus(403, served.get("/metrics", "Origin: http://evil.example"));
@@ -118,24 +118,24 @@ class HttpTest {
     }
 
     @Test
-    void namesThatTheOperatorAllowsAreServed() throws Exception {
+    void hostNamesThatTheOperatorConfiguredAreAccepted() throws Exception {
         System.setProperty("huck.http.names", "huck.example, Huck-Clients.default.svc");
         try {
             for (String name : List.of("huck.example", "huck-clients.default.svc:7481")) {
-                assertStatus(200, served.ask("GET /livez HTTP/1.1|Host: " + name + "|Connection: close||"));
+                assertStatus(200, served.exchange("GET /livez HTTP/1.1|Host: " + name + "|Connection: close||"));
             }
-            assertStatus(421, served.ask("GET /livez HTTP/1.1|Host: evil.example|Connection: close||"));
+            assertStatus(421, served.exchange("GET /livez HTTP/1.1|Host: evil.example|Connection: close||"));
         } finally {
             System.clearProperty("huck.http.names");
         }
     }
 
     @Test
-    void commandsInARequestAreNotExecuted() throws Exception {
+    void redisCommandsInsideAnHttpRequestAreNotExecuted() throws Exception {
         long before = count();
-        served.ask("POST / HTTP/1.1|Host: 127.0.0.1|Content-Length: 5|Connection: close||ADD||");
-        served.ask("POST / HTTP/1.1|Host: 127.0.0.1|Content-Type: text/plain||ADD|ADD|");
-        served.ask("GET / HTTP/1.1|ADD|ADD||ADD|ADD|");
+        served.exchange("POST / HTTP/1.1|Host: 127.0.0.1|Content-Length: 5|Connection: close||ADD||");
+        served.exchange("POST / HTTP/1.1|Host: 127.0.0.1|Content-Type: text/plain||ADD|ADD|");
+        served.exchange("GET / HTTP/1.1|ADD|ADD||ADD|ADD|");
         assertEquals(before, count());
     }
 
@@ -149,10 +149,10 @@ class HttpTest {
     }
 
     @Test
-    void clientsOfRedisAreStillServed() throws Exception {
-        assertEquals("+PONG\r\n+OK\r\n", served.ask("PING|QUIT|"));
-        assertEquals(":" + count() + "\r\n+OK\r\n", served.ask("GET /metrics|QUIT|"));
-        assertEquals("+OK\r\n+OK\r\n+OK\r\n", served.ask("RAFT READY|RAFT READY NOLEADER|QUIT|"));
+    void redisClientsAreStillServedOnTheSamePort() throws Exception {
+        assertEquals("+PONG\r\n+OK\r\n", served.exchange("PING|QUIT|"));
+        assertEquals(":" + count() + "\r\n+OK\r\n", served.exchange("GET /metrics|QUIT|"));
+        assertEquals("+OK\r\n+OK\r\n+OK\r\n", served.exchange("RAFT READY|RAFT READY NOLEADER|QUIT|"));
     }
 
     @Test
@@ -162,7 +162,8 @@ class HttpTest {
         assertStatus(400, served.get("/livez?a=%zz"));
         assertStatus(
                 413,
-                served.ask("PUT /x HTTP/1.1|Host: a|Transfer-Encoding: chunked||18000|" + "x".repeat(98_304) + "|0||"));
+                served.exchange(
+                        "PUT /x HTTP/1.1|Host: a|Transfer-Encoding: chunked||18000|" + "x".repeat(98_304) + "|0||"));
     }
 
     private static final String[] REQUESTS = {
@@ -179,7 +180,7 @@ class HttpTest {
      */
     @Test
     @Tag("fuzz")
-    void noiseDoesNotHarmTheNode() throws Exception {
+    void fuzzedRequestsDoNotHarmTheNode() throws Exception {
         Random random = new Random(Long.getLong("huck.seed", 28));
         long end = System.nanoTime() + Long.getLong("huck.fuzz.seconds", 0) * 1_000_000_000L;
         for (int i = 0; i < 100 || System.nanoTime() - end < 0; i++) {
@@ -193,14 +194,14 @@ class HttpTest {
                     default -> request.insert(at, "|");
                 }
             }
-            served.say(request.toString()); // Must return, whatever was sent.
+            served.sendAndDiscardResponse(request.toString()); // Must return, whatever was sent.
         }
         assertStatus(200, served.get("/livez"));
     }
 
     @Test
-    void metricsOfANodeWithAPasswordNeedIt(@TempDir Path folder) throws Exception {
-        try (Served closed = new Served(folder, options -> options.password("geheim"))) {
+    void metricsRequireThePasswordIfTheNodeHasOne(@TempDir Path folder) throws Exception {
+        try (HttpTestNode closed = new HttpTestNode(folder, options -> options.password("geheim"))) {
             String denied = closed.get("/metrics");
             assertStatus(401, denied);
             assertTrue(denied.contains("\r\nwww-authenticate: Basic "), denied);

@@ -22,15 +22,15 @@ import java.util.concurrent.LinkedBlockingQueue;
 /** Example resources for the tests, as another module might provide them. */
 public final class TestResources implements ResourceProvider {
     /** Records when streams are opened and closed. */
-    static final BlockingQueue<String> STREAMS = new LinkedBlockingQueue<>();
+    static final BlockingQueue<String> STREAM_EVENTS = new LinkedBlockingQueue<>();
 
     @Override
     public Map<String, Resource> open(Node node) {
         return Map.of(
                 "/count",
-                new Count(),
+                new CountResource(),
                 "/echo/*",
-                new Echo(),
+                new EchoResource(),
                 "/stream",
                 TestResources::stream,
                 "/bad-header",
@@ -39,10 +39,10 @@ public final class TestResources implements ResourceProvider {
     }
 
     /** Increments the node's counter by sending a command. */
-    private static final class Count implements Resource {
+    private static final class CountResource implements Resource {
         @Override
         public CompletionStage<Response> answer(Request request) {
-            return request.client().ask(dev.huck.raft.api.Command.of("add")).thenApply(Count::response);
+            return request.client().ask(dev.huck.raft.api.Command.of("add")).thenApply(CountResource::response);
         }
 
         private static Response response(Answer answer) {
@@ -58,7 +58,7 @@ public final class TestResources implements ResourceProvider {
     }
 
     /** Responds with the parts of the request that it received. */
-    private static final class Echo implements Resource {
+    private static final class EchoResource implements Resource {
         @Override
         public Set<String> methods() {
             return new LinkedHashSet<>(List.of("GET", "PUT"));
@@ -81,7 +81,7 @@ public final class TestResources implements ResourceProvider {
         return CompletableFuture.completedFuture(Response.events(new StreamSource() {
             @Override
             public void opened(Stream stream) {
-                STREAMS.add("opened");
+                STREAM_EVENTS.add("opened");
                 stream.write(ServerSentEvent.of("1", "hello", "two\r\nlines"));
                 stream.write(ServerSentEvent.id("2"));
                 if (request.query("end").isPresent()) {
@@ -91,7 +91,7 @@ public final class TestResources implements ResourceProvider {
 
             @Override
             public void closed() {
-                STREAMS.add("closed");
+                STREAM_EVENTS.add("closed");
             }
         }));
     }

@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.check;
 
-import dev.huck.raft.core.check.CommittedLog;
-import dev.huck.raft.core.check.Report;
+import dev.huck.raft.core.consensus.invariant.CommittedLog;
+import dev.huck.raft.core.consensus.invariant.ViolationReporter;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,14 +13,14 @@ import java.util.Map;
  * always detected.
  */
 public final class AppliedHistory {
-    private final Report report;
+    private final ViolationReporter report;
     private final CommittedLog committed;
     private final Map<Long, Long> positions = new HashMap<>();
     private long[] position = new long[1024];
     private long[] state = new long[1024];
     private int size;
 
-    public AppliedHistory(Report report, CommittedLog committed) {
+    public AppliedHistory(ViolationReporter report, CommittedLog committed) {
         this.report = report;
         this.committed = committed;
     }

@@ -5,7 +5,7 @@ import dev.huck.raft.api.Consistency;
 /** A simulated client's command and its outcome, which is filled in during the run. */
 public final class ClientOperation {
     /** The operation's effect on the key's value, which is a number. */
-    public enum Kind {
+    public enum OperationType {
         /** Reads the value. */
         GET,
         /** Sets the value to the operation's id. */
@@ -37,7 +37,7 @@ public final class ClientOperation {
     }
 
     /** The outcome, as far as the client knows it. */
-    public enum Outcome {
+    public enum OperationOutcome {
         /** The client has no reply yet. */
         PENDING,
         /** The operation took effect. */
@@ -55,16 +55,16 @@ public final class ClientOperation {
     /** The number of the connection on which the operation was sent. */
     public final int connection;
 
-    public final Kind kind;
+    public final OperationType kind;
     public final int key;
     /** When the operation was sent, in simulated nanoseconds. */
     public final long invoked;
     /** The operation's read consistency; {@code HIGH} for a write. */
     public final Consistency consistency;
     /** The earliest log position that the reply may reflect, according to the operation's consistency. */
-    public final long floor;
+    public final long minPosition;
 
-    public Outcome outcome = Outcome.PENDING;
+    public OperationOutcome outcome = OperationOutcome.PENDING;
     /** When the reply arrived, in simulated nanoseconds. */
     public long returned = Long.MAX_VALUE;
     /**
@@ -77,25 +77,31 @@ public final class ClientOperation {
 
     /** Creates an operation that is about to be sent. */
     public ClientOperation(
-            long id, int connection, Kind kind, int key, long invoked, Consistency consistency, long floor) {
+            long id,
+            int connection,
+            OperationType kind,
+            int key,
+            long invoked,
+            Consistency consistency,
+            long minPosition) {
         this.id = id;
         this.connection = connection;
         this.kind = kind;
         this.key = key;
         this.invoked = invoked;
         this.consistency = consistency;
-        this.floor = floor;
+        this.minPosition = minPosition;
     }
 
     public boolean isWrite() {
-        return kind != Kind.GET;
+        return kind != OperationType.GET;
     }
 
     @Override
     public String toString() {
         return kind + (consistency == Consistency.LOW ? " at LOW" : "") + " #" + id + " of key " + key
                 + " on connection " + connection
-                + (outcome == Outcome.DONE
+                + (outcome == OperationOutcome.DONE
                         ? " at " + (position >> 16) + "." + (position & 0xffff) + " = " + Long.toHexString(value)
                         : " " + outcome);
     }

@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.cli;
 
-import dev.huck.raft.testkit.planted.PlantedSearch;
-import dev.huck.raft.testkit.search.Search;
+import dev.huck.raft.testkit.planted.PlantedBugModelCheck;
+import dev.huck.raft.testkit.search.ModelChecker;
 import dev.huck.raft.testkit.search.SearchOptions;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -60,10 +60,10 @@ public final class HuckSearch implements Callable<Integer> {
     public Integer call() throws IOException {
         if (planted != null) {
             Path home = Path.of(System.getProperty("huck.home", "."));
-            return new PlantedSearch(home, out).run(planted) ? 0 : 1;
+            return new PlantedBugModelCheck(home, out).run(planted) ? 0 : 1;
         }
         long begin = System.nanoTime();
-        Search.Result result = new Search(options.bounds())
+        ModelChecker.SearchResult result = new ModelChecker(options.bounds())
                 .run((at, met, tried, ofNodes) -> System.err.printf(
                         Locale.ROOT,
                         "  depth %d: %d states, %d transitions, %d states of nodes, %.1f s%n",

@@ -1,9 +1,9 @@
 package dev.huck.raft.testkit.cli;
 
-import dev.huck.raft.testkit.planted.PlantedRun;
-import dev.huck.raft.testkit.sim.SeedTest;
-import dev.huck.raft.testkit.sim.Shrinker;
+import dev.huck.raft.testkit.planted.PlantedBugRunner;
+import dev.huck.raft.testkit.sim.FailingRunShrinker;
 import dev.huck.raft.testkit.sim.Simulation;
+import dev.huck.raft.testkit.sim.SimulationEntryPoint;
 import dev.huck.raft.testkit.sim.profile.FaultKind;
 import dev.huck.raft.testkit.sim.profile.RunSpec;
 import java.io.BufferedOutputStream;
@@ -155,7 +155,7 @@ public final class HuckSim implements Callable<Integer> {
         CommandLine line = new CommandLine(new HuckSim(out));
         StringBuilder kinds = new StringBuilder("%nKinds of faults:%n");
         for (FaultKind kind : FaultKind.values()) {
-            kinds.append(String.format(Locale.ROOT, "  %-20s%s%%n", kind.label(), kind.about()));
+            kinds.append(String.format(Locale.ROOT, "  %-20s%s%%n", kind.label(), kind.description()));
         }
         line.getCommandSpec().usageMessage().footer(kinds.toString());
         return line;
@@ -165,21 +165,22 @@ public final class HuckSim implements Callable<Integer> {
     public Integer call() throws IOException {
         RunSpec one = spec(seed == null ? from : seed);
         if (fresh != null && (isGiven("--seeds") || isGiven("--from") || seed != null || planted != null)) {
-            throw wrong("--fresh chooses the seeds: it can't be combined with --seeds, --from, --seed or --planted");
+            throw usageError(
+                    "--fresh chooses the seeds: it can't be combined with --seeds, --from, --seed or --planted");
         }
-        if (fresh != null && (fresh < 1 || fresh > Ledger.STRETCH)) {
-            throw wrong("--fresh takes 1 to " + Ledger.STRETCH + " seeds");
+        if (fresh != null && (fresh < 1 || fresh > SeedLedger.MAX_FRESH_SEEDS)) {
+            throw usageError("--fresh takes 1 to " + SeedLedger.MAX_FRESH_SEEDS + " seeds");
         }
         if (time != null && (seed != null || planted != null)) {
-            throw wrong("--for can't be combined with --seed or --planted");
+            throw usageError("--for can't be combined with --seed or --planted");
         }
         if (seed != null) {
-            return single(one);
+            return runOneSeed(one);
         }
         if (trace || shrink || only != null) {
-            throw wrong("--trace, --shrink and --only require --seed");
+            throw usageError("--trace, --shrink and --only require --seed");
         }
-        return planted == null ? many() : many(planted);
+        return planted == null ? runSeeds() : runSeeds(planted);
     }
 
     private boolean isGiven(String option) {
@@ -191,56 +192,57 @@ public final class HuckSim implements Callable<Integer> {
             RunSpec spec = RunSpec.of(of).withFaults(RunSpec.kinds(faults)).withMillis(millis);
             return only == null ? spec : spec.withOnly(RunSpec.occurrences(only));
         } catch (IllegalArgumentException e) {
-            throw wrong(String.valueOf(e.getMessage()));
+            throw usageError(String.valueOf(e.getMessage()));
         }
     }
 
-    private ParameterException wrong(String message) {
+    private ParameterException usageError(String message) {
         if (command == null) {
             throw new IllegalStateException(message);
         }
         return new ParameterException(command.commandLine(), message);
     }
 
-    private Integer many() throws IOException {
+    private Integer runSeeds() throws IOException {
         if (fresh != null) {
-            return fresh(ledger == null ? Ledger.ofUser() : ledger, fresh);
+            return fresh(ledger == null ? SeedLedger.ofUser() : ledger, fresh);
         }
         if (ledger == null) {
-            return many(from, seeds, seeds, (outcomes, first, count, seconds) -> "");
+            return runSeeds(from, seeds, seeds, (outcomes, first, count, seconds) -> "");
         }
-        try (Ledger book = Ledger.open(ledger, spec(0))) {
-            return many(book.next(from), seeds, Ledger.BLOCK, (outcomes, first, count, seconds) -> {
-                book.add(outcomes, first, count, seconds);
-                return "ledger: " + book.summary();
-            });
+        try (SeedLedger seedLedger = SeedLedger.open(ledger, spec(0))) {
+            return runSeeds(
+                    seedLedger.next(from), seeds, SeedLedger.SEEDS_PER_BLOCK, (outcomes, first, count, seconds) -> {
+                        seedLedger.add(outcomes, first, count, seconds);
+                        return "ledger: " + seedLedger.summary();
+                    });
         }
     }
 
     /** Opens the ledger only briefly, because other processes may write to it too. */
     private Integer fresh(Path file, int count) throws IOException {
         long start;
-        try (Ledger book = Ledger.await(file, spec(0))) {
-            start = book.fresh(new SecureRandom());
+        try (SeedLedger seedLedger = SeedLedger.await(file, spec(0))) {
+            start = seedLedger.fresh(new SecureRandom());
         }
-        return many(start, count, Ledger.BLOCK, (outcomes, first, ran, seconds) -> {
-            try (Ledger book = Ledger.await(file, spec(0))) {
-                book.add(outcomes, first, ran, seconds);
-                return "ledger: " + book.summary() + ", in " + file;
+        return runSeeds(start, count, SeedLedger.SEEDS_PER_BLOCK, (outcomes, first, ran, seconds) -> {
+            try (SeedLedger seedLedger = SeedLedger.await(file, spec(0))) {
+                seedLedger.add(outcomes, first, ran, seconds);
+                return "ledger: " + seedLedger.summary() + ", in " + file;
             }
         });
     }
 
     /** Records the outcomes of some seeds and returns a summary of the seed ledger. */
-    private interface Notes {
-        String add(Outcomes outcomes, long first, int count, double seconds) throws IOException;
+    private interface LedgerRecorder {
+        String add(SeedResults outcomes, long first, int count, double seconds) throws IOException;
     }
 
-    private Integer many(long first, int most, int block, Notes notes) throws IOException {
+    private Integer runSeeds(long first, int most, int block, LedgerRecorder notes) throws IOException {
         long begin = System.nanoTime();
         BooleanSupplier isOver = () -> time != null && System.nanoTime() - begin >= time.toNanos();
-        Seeds runner = new Seeds(this::spec, threads, isOver, HuckSim::progress);
-        Outcomes outcomes = new Outcomes(first, most);
+        ParallelSeedRunner runner = new ParallelSeedRunner(this::spec, threads, isOver, HuckSim::progress);
+        SeedResults outcomes = new SeedResults(first, most);
         String noted = "";
         int done = 0;
         while (done < most && !isOver.getAsBoolean()) {
@@ -249,7 +251,7 @@ public final class HuckSim implements Callable<Integer> {
             noted = notes.add(outcomes, first + done, ran, (System.nanoTime() - started) / 1e9);
             done += ran;
         }
-        Outcomes all = outcomes.part(first, done);
+        SeedResults all = outcomes.part(first, done);
         report(all, begin);
         if (!noted.isEmpty()) {
             out.println(noted);
@@ -257,7 +259,7 @@ public final class HuckSim implements Callable<Integer> {
         return finish(all, first, begin);
     }
 
-    private void report(Outcomes outcomes, long begin) {
+    private void report(SeedResults outcomes, long begin) {
         for (long at = outcomes.from(); at < outcomes.from() + outcomes.count(); at++) {
             String violation = outcomes.get(at).violation();
             if (violation != null) {
@@ -270,7 +272,7 @@ public final class HuckSim implements Callable<Integer> {
         }
     }
 
-    private int finish(Outcomes outcomes, long first, long begin) {
+    private int finish(SeedResults outcomes, long first, long begin) {
         out.println(String.format(
                 Locale.ROOT,
                 "seeds=%d from=%d violations=%d events=%d seconds=%.1f hash=%016x",
@@ -283,27 +285,28 @@ public final class HuckSim implements Callable<Integer> {
         return outcomes.violations() == 0 ? 0 : 1;
     }
 
-    private Integer many(String bug) throws IOException {
-        PlantedRun run = plantedRun();
+    private Integer runSeeds(String bug) throws IOException {
+        PlantedBugRunner run = plantedRun();
         if (known && report != null) {
-            throw wrong("--report lists the first seed that finds each bug, so it can't be combined with --known");
+            throw usageError("--report lists the first seed that finds each bug, so it can't be combined with --known");
         }
-        return (known ? run.with(home().resolve("testing/raft-testkit/tables/planted-bugs.md")) : run).run(bug, report)
+        return (known ? run.withKnownSeeds(home().resolve("testing/raft-testkit/tables/planted-bugs.md")) : run)
+                        .run(bug, report)
                 ? 0
                 : 1;
     }
 
-    private PlantedRun plantedRun() {
-        return new PlantedRun(home(), threads, out);
+    private PlantedBugRunner plantedRun() {
+        return new PlantedBugRunner(home(), threads, out);
     }
 
     private static Path home() {
         return Path.of(System.getProperty("huck.home", "."));
     }
 
-    private Integer single(RunSpec spec) throws IOException {
-        PlantedRun.Planted code = planted == null
-                ? (which, lines) -> new SeedTest().apply(which.toString(), lines)
+    private Integer runOneSeed(RunSpec spec) throws IOException {
+        PlantedBugRunner.PatchedSimulator code = planted == null
+                ? (which, lines) -> new SimulationEntryPoint().apply(which.toString(), lines)
                 : plantedRun().plant(planted);
         if (shrink) {
             return shrink(spec, which -> code.run(which, null));
@@ -314,16 +317,16 @@ public final class HuckSim implements Callable<Integer> {
             return violation.isEmpty() ? 0 : 1;
         }
         long begin = System.nanoTime();
-        Outcomes outcomes = new Outcomes(spec.seed(), 1);
+        SeedResults outcomes = new SeedResults(spec.seed(), 1);
         outcomes.put(spec.seed(), new Simulation(spec, trace ? out::println : null).run());
         report(outcomes, begin);
         return finish(outcomes, spec.seed(), begin);
     }
 
     private Integer shrink(RunSpec spec, Function<RunSpec, List<String>> code) {
-        Shrinker shrinker;
+        FailingRunShrinker shrinker;
         try {
-            shrinker = new Shrinker(spec, code, smaller -> System.err.println("  fails: " + smaller));
+            shrinker = new FailingRunShrinker(spec, code, smaller -> System.err.println("  fails: " + smaller));
         } catch (IllegalArgumentException e) {
             out.println(e.getMessage());
             return 0;

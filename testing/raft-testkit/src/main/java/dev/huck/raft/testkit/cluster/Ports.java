@@ -15,7 +15,7 @@ public final class Ports {
     private static final int FIRST = 15_000;
     private static final int LAST = 32_000;
 
-    private static final int MOST_RESERVED = 200;
+    private static final int MAX_RESERVED_PORTS = 200;
     /**
      * UDP sockets that reserve the most recently chosen ports. They do not keep a node from listening on TCP, but make
      * other processes choose another port.
@@ -39,7 +39,7 @@ public final class Ports {
                 InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
                 socket.bind(address);
                 RESERVED.add(new DatagramSocket(address));
-                if (RESERVED.size() > MOST_RESERVED) {
+                if (RESERVED.size() > MAX_RESERVED_PORTS) {
                     RESERVED.remove().close();
                 }
                 return port;

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  */
 public final class TestCluster
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final int size;
     private final Supplier<? extends Machine> machine;
@@ -102,7 +102,7 @@ public final class TestCluster
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        Supplier<Machine> machines = withFirstUnderWay();
+        Supplier<Machine> machines = prefetchFirstMachine();
         for (int number = 0; number < size; number++) {
             // The timeouts are long enough that a busy build server causes no election.
             Options.Builder each = Options.builder()
@@ -135,7 +135,7 @@ public final class TestCluster
      * Creates the first state machine in the background. In a new JVM, loading its classes may take as long as loading
      * the transport's classes, so both are loaded in parallel.
      */
-    private Supplier<Machine> withFirstUnderWay() {
+    private Supplier<Machine> prefetchFirstMachine() {
         FutureTask<Machine> first = new FutureTask<>(machine::get);
         Thread creator = new Thread(first, "huck-test-machine");
         creator.setDaemon(true);
@@ -214,7 +214,7 @@ public final class TestCluster
             try (Client client = nodes.get(leader()).client()) {
                 reply[0] = client.send(Command.of(name, arguments))
                         .toCompletableFuture()
-                        .get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                        .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             } catch (Exception e) {
                 throw new AssertionError(name + " was not answered", e);
             }
@@ -259,10 +259,10 @@ public final class TestCluster
     }
 
     private static void await(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() > end) {
-                throw new AssertionError("waited " + PATIENCE.toSeconds() + " s for " + what);
+                throw new AssertionError("waited " + TIMEOUT.toSeconds() + " s for " + what);
             }
             try {
                 Thread.sleep(2);

@@ -67,26 +67,26 @@ public final class Linearizability {
      * @return the result
      */
     public static <S, I, O> Verdict check(List<Operation<I, O>> history, Model<S, I, O> model, long maxSteps) {
-        return new Search<>(history, model).run(maxSteps);
+        return new LinearizationSearch<>(history, model).run(maxSteps);
     }
 
     /** A call or a return, in a linked list ordered by time. */
-    private static final class Node<I, O> {
+    private static final class HistoryEvent<I, O> {
         final int number;
         final Operation<I, O> operation;
         /** For a call, its return, or null if there is none; for a return, null. */
         @Nullable
-        Node<I, O> end;
+        HistoryEvent<I, O> end;
 
         final boolean isCall;
 
         @Nullable
-        Node<I, O> previous;
+        HistoryEvent<I, O> previous;
 
         @Nullable
-        Node<I, O> next;
+        HistoryEvent<I, O> next;
 
-        Node(int number, Operation<I, O> operation, boolean isCall) {
+        HistoryEvent(int number, Operation<I, O> operation, boolean isCall) {
             this.number = number;
             this.operation = operation;
             this.isCall = isCall;
@@ -97,35 +97,36 @@ public final class Linearizability {
         }
     }
 
-    private record Taken<S, I, O>(Node<I, O> call, S before) {}
+    private record LinearizedCall<S, I, O>(HistoryEvent<I, O> call, S before) {}
 
-    private record Seen(BitSet taken, Object state) {}
+    private record VisitedState(BitSet taken, Object state) {}
 
-    private static final class Search<S, I, O> {
+    private static final class LinearizationSearch<S, I, O> {
         private final Model<S, I, O> model;
-        private @Nullable Node<I, O> first;
+        private @Nullable HistoryEvent<I, O> first;
         private final BitSet taken = new BitSet();
-        private final Set<Seen> seen = new HashSet<>();
-        private final List<Taken<S, I, O>> stack = new ArrayList<>();
-        private int toReturn;
+        private final Set<VisitedState> seen = new HashSet<>();
+        private final List<LinearizedCall<S, I, O>> stack = new ArrayList<>();
+        private int remainingReturns;
 
-        Search(List<Operation<I, O>> history, Model<S, I, O> model) {
+        LinearizationSearch(List<Operation<I, O>> history, Model<S, I, O> model) {
             this.model = model;
-            List<Node<I, O>> nodes = new ArrayList<>();
+            List<HistoryEvent<I, O>> nodes = new ArrayList<>();
             for (int i = 0; i < history.size(); i++) {
                 Operation<I, O> operation = history.get(i);
-                Node<I, O> call = new Node<>(i, operation, true);
+                HistoryEvent<I, O> call = new HistoryEvent<>(i, operation, true);
                 nodes.add(call);
                 if (operation.returned() != Long.MAX_VALUE) {
-                    call.end = new Node<>(i, operation, false);
+                    call.end = new HistoryEvent<>(i, operation, false);
                     nodes.add(call.end);
-                    toReturn++;
+                    remainingReturns++;
                 }
             }
             // A call sorts before a return with the same time, so the two operations count as overlapping.
-            nodes.sort(Comparator.<Node<I, O>>comparingLong(Node::time).thenComparing(node -> !node.isCall));
+            nodes.sort(Comparator.<HistoryEvent<I, O>>comparingLong(HistoryEvent::time)
+                    .thenComparing(node -> !node.isCall));
             for (int i = 0; i < nodes.size(); i++) {
-                Node<I, O> node = nodes.get(i);
+                HistoryEvent<I, O> node = nodes.get(i);
                 node.previous = i == 0 ? null : nodes.get(i - 1);
                 node.next = i + 1 == nodes.size() ? null : nodes.get(i + 1);
             }
@@ -134,15 +135,15 @@ public final class Linearizability {
 
         Verdict run(long maxSteps) {
             S state = model.initial();
-            Node<I, O> at = first;
-            for (long step = 0; toReturn > 0; step++) {
+            HistoryEvent<I, O> at = first;
+            for (long step = 0; remainingReturns > 0; step++) {
                 if (step == maxSteps) {
                     return Verdict.UNDECIDED;
                 }
                 if (at != null && at.isCall) {
                     S after = model.step(state, at.operation.input(), at.operation.output());
                     if (after != null && isNew(at.number, after)) {
-                        stack.add(new Taken<>(at, state));
+                        stack.add(new LinearizedCall<>(at, state));
                         state = after;
                         take(at);
                         at = first;
@@ -155,9 +156,9 @@ public final class Linearizability {
                     if (stack.isEmpty()) {
                         return Verdict.NOT_LINEARIZABLE;
                     }
-                    Taken<S, I, O> last = stack.remove(stack.size() - 1);
+                    LinearizedCall<S, I, O> last = stack.remove(stack.size() - 1);
                     state = last.before;
-                    giveBack(last.call);
+                    undoTake(last.call);
                     at = last.call.next;
                 }
             }
@@ -166,30 +167,30 @@ public final class Linearizability {
 
         private boolean isNew(int number, S state) {
             taken.set(number);
-            boolean added = seen.add(new Seen((BitSet) taken.clone(), state));
+            boolean added = seen.add(new VisitedState((BitSet) taken.clone(), state));
             taken.clear(number);
             return added;
         }
 
-        private void take(Node<I, O> call) {
+        private void take(HistoryEvent<I, O> call) {
             taken.set(call.number);
             unlink(call);
             if (call.end != null) {
                 unlink(call.end);
-                toReturn--;
+                remainingReturns--;
             }
         }
 
-        private void giveBack(Node<I, O> call) {
+        private void undoTake(HistoryEvent<I, O> call) {
             taken.clear(call.number);
             if (call.end != null) {
                 relink(call.end);
-                toReturn++;
+                remainingReturns++;
             }
             relink(call);
         }
 
-        private void unlink(Node<I, O> node) {
+        private void unlink(HistoryEvent<I, O> node) {
             if (node.previous == null) {
                 first = node.next;
             } else {
@@ -201,7 +202,7 @@ public final class Linearizability {
         }
 
         /** Reverts the last {@link #unlink}. */
-        private void relink(Node<I, O> node) {
+        private void relink(HistoryEvent<I, O> node) {
             if (node.previous == null) {
                 first = node;
             } else {

@@ -49,7 +49,7 @@ public final class ListAppend {
         Map<String, List<Step>> byList = new HashMap<>();
         history.forEach(step ->
                 byList.computeIfAbsent(step.list, list -> new ArrayList<>()).add(step));
-        Graph graph = new Graph(history);
+        DependencyGraph graph = new DependencyGraph(history);
         for (Map.Entry<String, List<Step>> each : new java.util.TreeMap<>(byList).entrySet()) {
             String wrong = addList(each.getKey(), each.getValue(), graph, inRealTime);
             if (wrong != null) {
@@ -60,10 +60,10 @@ public final class ListAppend {
             return null;
         }
         graph.addRealTime();
-        return graph.circle();
+        return graph.findCycle();
     }
 
-    private static @Nullable String addList(String list, List<Step> steps, Graph graph, boolean inRealTime) {
+    private static @Nullable String addList(String list, List<Step> steps, DependencyGraph graph, boolean inRealTime) {
         Map<String, Step> appends = new HashMap<>();
         List<String> order = List.of();
         for (Step step : steps) {
@@ -89,7 +89,7 @@ public final class ListAppend {
             }
         }
         if (inRealTime) {
-            addDemands(steps, order, appends, graph);
+            addDependencies(steps, order, appends, graph);
         }
         return null;
     }
@@ -98,7 +98,8 @@ public final class ListAppend {
      * Adds the dependencies of one list: an append comes after the previous append, and a read comes after the last
      * append that it saw and before the next append.
      */
-    private static void addDemands(List<Step> steps, List<String> order, Map<String, Step> appends, Graph graph) {
+    private static void addDependencies(
+            List<Step> steps, List<String> order, Map<String, Step> appends, DependencyGraph graph) {
         for (int i = 1; i < order.size(); i++) {
             graph.add(appends.get(order.get(i - 1)), appends.get(order.get(i)));
         }
@@ -131,12 +132,12 @@ public final class ListAppend {
     }
 
     /** The graph of which operations must come before which others. */
-    private static final class Graph {
+    private static final class DependencyGraph {
         private final List<Step> steps;
         private final IdentityHashMap<Step, Integer> numbers = new IdentityHashMap<>();
         private final List<List<Integer>> after = new ArrayList<>();
 
-        Graph(List<Step> steps) {
+        DependencyGraph(List<Step> steps) {
             this.steps = steps;
             for (int i = 0; i < steps.size(); i++) {
                 numbers.put(steps.get(i), i);
@@ -195,7 +196,7 @@ public final class ListAppend {
          * cycles and their successors are left.
          */
         @Nullable
-        String circle() {
+        String findCycle() {
             int[] before = new int[after.size()];
             after.forEach(targets -> targets.forEach(target -> before[target]++));
             ArrayDeque<Integer> free = new ArrayDeque<>();
@@ -235,8 +236,8 @@ public final class ListAppend {
             while (seen.add(at)) {
                 at = from[at];
             }
-            StringBuilder text =
-                    new StringBuilder("dependency cycle: each operation must come before the next, and the last before the first:");
+            StringBuilder text = new StringBuilder(
+                    "dependency cycle: each operation must come before the next, and the last before the first:");
             int begin = at;
             List<Integer> walk = new ArrayList<>();
             do {

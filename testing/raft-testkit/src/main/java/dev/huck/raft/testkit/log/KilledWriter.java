@@ -89,12 +89,13 @@ public final class KilledWriter {
         int acknowledged = writeUntilKilled(changes, meanwhile);
         Random random = new Random(seed);
         for (int i = 0; i < acknowledged; i++) {
-            LogChange.random(random, contents, LogChange.Size.ANY).in(contents);
+            LogChange.random(random, contents, LogChange.ChangeSize.ANY).applyTo(contents);
         }
         LogContents found = LogContents.of(opener.open(durability));
-        LogChange unacknowledged = LogChange.random(random, contents, LogChange.Size.ANY);
+        LogChange unacknowledged = LogChange.random(random, contents, LogChange.ChangeSize.ANY);
         if (!contents.equals(found)
-                && !LogHistory.leadingTo(contents, unacknowledged).contains(found)) {
+                && !AllowedCrashStates.intermediateStates(contents, unacknowledged)
+                        .contains(found)) {
             fail("seed " + seed + ", killed after change " + acknowledged + " was reported, before '" + unacknowledged
                     + "' was: expected " + contents + ", found " + found);
         }
@@ -158,9 +159,9 @@ public final class KilledWriter {
         Random random = new Random(Long.parseLong(arguments[3]));
         PrintStream out = System.out;
         while (!out.checkError()) { // until the process is killed or the test has ended
-            LogChange change = LogChange.random(random, contents, LogChange.Size.ANY);
-            change.in(store);
-            change.in(contents);
+            LogChange change = LogChange.random(random, contents, LogChange.ChangeSize.ANY);
+            change.applyTo(store);
+            change.applyTo(contents);
             out.println(DONE);
         }
     }

@@ -12,20 +12,20 @@ import java.util.Random;
 sealed interface LogChange {
 
     /** Applies the change to a store. */
-    void in(LogStore store) throws IOException;
+    void applyTo(LogStore store) throws IOException;
 
     /** Applies the change to the expected contents. */
-    void in(LogContents contents);
+    void applyTo(LogContents contents);
 
     /** A call of {@link LogStore#append}. */
     record Append(List<LogEntry> entries) implements LogChange {
         @Override
-        public void in(LogStore store) throws IOException {
+        public void applyTo(LogStore store) throws IOException {
             store.append(entries);
         }
 
         @Override
-        public void in(LogContents contents) {
+        public void applyTo(LogContents contents) {
             contents.append(entries);
         }
 
@@ -39,12 +39,12 @@ sealed interface LogChange {
     /** A call of {@link LogStore#truncateSuffix}. */
     record TruncateSuffix(long from) implements LogChange {
         @Override
-        public void in(LogStore store) throws IOException {
+        public void applyTo(LogStore store) throws IOException {
             store.truncateSuffix(from);
         }
 
         @Override
-        public void in(LogContents contents) {
+        public void applyTo(LogContents contents) {
             contents.truncateSuffix(from);
         }
     }
@@ -52,12 +52,12 @@ sealed interface LogChange {
     /** A call of {@link LogStore#truncatePrefix}. */
     record TruncatePrefix(long through) implements LogChange {
         @Override
-        public void in(LogStore store) throws IOException {
+        public void applyTo(LogStore store) throws IOException {
             store.truncatePrefix(through);
         }
 
         @Override
-        public void in(LogContents contents) {
+        public void applyTo(LogContents contents) {
             contents.truncatePrefix(through);
         }
     }
@@ -65,12 +65,12 @@ sealed interface LogChange {
     /** A call of {@link LogStore#reset}. */
     record Reset(LogPosition base) implements LogChange {
         @Override
-        public void in(LogStore store) throws IOException {
+        public void applyTo(LogStore store) throws IOException {
             store.reset(base);
         }
 
         @Override
-        public void in(LogContents contents) {
+        public void applyTo(LogContents contents) {
             contents.reset(base);
         }
     }
@@ -78,18 +78,18 @@ sealed interface LogChange {
     /** A call of {@link LogStore#sync}. */
     record Sync() implements LogChange {
         @Override
-        public void in(LogStore store) throws IOException {
+        public void applyTo(LogStore store) throws IOException {
             store.sync();
         }
 
         @Override
-        public void in(LogContents contents) {}
+        public void applyTo(LogContents contents) {}
     }
 
     /** Calls of {@link LogStore#shrink} until nothing is left to reclaim. */
     record Shrink() implements LogChange {
         @Override
-        public void in(LogStore store) throws IOException {
+        public void applyTo(LogStore store) throws IOException {
             boolean more = true;
             while (more) {
                 more = store.shrink();
@@ -97,11 +97,11 @@ sealed interface LogChange {
         }
 
         @Override
-        public void in(LogContents contents) {}
+        public void applyTo(LogContents contents) {}
     }
 
     /** The size of random changes, and the percentage of them that are syncs. */
-    enum Size {
+    enum ChangeSize {
         /** Up to 300 entries of up to 20,000 bytes; few syncs. */
         ANY(300, 20_000, 5),
         /** A few entries, rarely larger than a sector, for logs that are read often. */
@@ -111,7 +111,7 @@ sealed interface LogChange {
         private final int payload;
         private final int syncs;
 
-        Size(int entries, int payload, int syncs) {
+        ChangeSize(int entries, int payload, int syncs) {
             this.entries = entries;
             this.payload = payload;
             this.syncs = syncs;
@@ -119,7 +119,7 @@ sealed interface LogChange {
     }
 
     /** Returns a valid random change. The same random numbers and contents give the same change. */
-    static LogChange random(Random random, LogContents contents, Size size) {
+    static LogChange random(Random random, LogContents contents, ChangeSize size) {
         long base = contents.base().index();
         long last = contents.last().index();
         int count = (int) (last - base);
@@ -139,7 +139,7 @@ sealed interface LogChange {
         return dice < 98 ? new Shrink() : randomReset(random, contents.last());
     }
 
-    private static List<LogEntry> randomEntries(Random random, LogPosition last, Size most) {
+    private static List<LogEntry> randomEntries(Random random, LogPosition last, ChangeSize most) {
         int count = 1 + random.nextInt(random.nextInt(10) == 0 ? most.entries : Math.min(10, most.entries));
         long term = Math.max(1, last.term() + (random.nextInt(5) == 0 ? 1 : 0));
         List<LogEntry> entries = new ArrayList<>();

@@ -83,7 +83,7 @@ public abstract class LogStoreChangeContract extends LogStoreFixture {
     public void aSinkMayUseTheStore() throws IOException {
         store().append(entries(1, 40, 1));
         List<LogEntry> again = new ArrayList<>();
-        endsInTime(LOCKED, () -> store().read(1, entry -> {
+        runWithTimeout(LOCKED, () -> store().read(1, entry -> {
             try {
                 return store().read(entry.index(), one -> {
                             again.add(one);
@@ -102,7 +102,7 @@ public abstract class LogStoreChangeContract extends LogStoreFixture {
     public void aReadHandsOverNothingOfAnotherHistoryThanItBeganWith() throws IOException {
         store().append(entries(1, 600, 1));
         List<LogEntry> read = new ArrayList<>();
-        endsInTime(LOCKED, () -> store().read(1, entry -> {
+        runWithTimeout(LOCKED, () -> store().read(1, entry -> {
             if (entry.index() == 300) {
                 replaceFrom(200);
             }
@@ -313,8 +313,8 @@ public abstract class LogStoreChangeContract extends LogStoreFixture {
         int next = 0;
         while (next < changes.size() || store().shrink()) {
             if (next < changes.size()) {
-                changes.get(next).in(store());
-                changes.get(next).in(expected);
+                changes.get(next).applyTo(store());
+                changes.get(next).applyTo(expected);
                 next++;
                 store().shrink();
             }

@@ -61,9 +61,9 @@ public abstract class LogStoreContract extends LogStoreDamageContract {
         LogStore store = durable() ? reopen(durability) : store();
         store.reset(LogPosition.START);
         for (int i = 0; i < CHANGES; i++) {
-            LogChange change = LogChange.random(random, expected, LogChange.Size.ANY);
-            change.in(store);
-            change.in(expected);
+            LogChange change = LogChange.random(random, expected, LogChange.ChangeSize.ANY);
+            change.applyTo(store);
+            change.applyTo(expected);
             assertEquals(expected.last(), store.last(), "last after " + change);
             assertEquals(expected.base(), store.base(), "base after " + change);
             if (random.nextInt(20) == 0) {
@@ -79,7 +79,7 @@ public abstract class LogStoreContract extends LogStoreDamageContract {
 
     @Test
     public void readersSeeOneHistoryWhileTheLogIsChanged() throws Exception {
-        new ConcurrentReads(store(), seed("concurrent reads")).run();
+        new ConcurrentReadRun(store(), seed("concurrent reads")).run();
     }
 
     @Test

@@ -32,7 +32,7 @@ public abstract class LogStoreCrashContract extends LogStoreChangeContract {
         }
         for (Durability durability : Durability.values()) {
             long seed = seed("crashes at " + durability);
-            new CrashRun(provider(), watched.get(), inTemporary(durability.name()), durability, seed)
+            new CrashInjectionRun(provider(), watched.get(), inTemporary(durability.name()), durability, seed)
                     .run(runsBriefly() ? BRIEF_CRASHES : CRASHES);
         }
     }
@@ -54,7 +54,7 @@ public abstract class LogStoreCrashContract extends LogStoreChangeContract {
         int without = 0; // one durability level may have fewer disk operations than the next
         while (without < levels.length) {
             Durability durability = levels[step % levels.length];
-            boolean failed = new FailureRun(watched.get(), inTemporary("failing" + step), durability, seed).run(step);
+            boolean failed = new IoFailureRun(watched.get(), inTemporary("failing" + step), durability, seed).run(step);
             without = failed ? 0 : without + 1;
             step++;
         }

@@ -30,7 +30,7 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     @Test
     public void damagedEntriesCostNothingButThemselves() throws IOException {
         for (long[] victims : new long[][] {{200}, {1}, {400}, {199, 200, 201}, {1, 2, 150, 151, 300, 399, 400}}) {
-            DamagedContents expected = damaged(victims);
+            DamagedLogModel expected = damaged(victims);
             if (expected == null) {
                 return;
             }
@@ -42,7 +42,7 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     @Test
     @Tag("long")
     public void aLogOfWhichEveryEntryIsDamagedKeepsItsEnds() throws IOException {
-        DamagedContents expected = damaged(LongStream.rangeClosed(1, 400).toArray());
+        DamagedLogModel expected = damaged(LongStream.rangeClosed(1, 400).toArray());
         if (expected != null) {
             expected.assertFoundIn(store());
             change(expected, new LogChange.TruncateSuffix(1));
@@ -53,12 +53,12 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     @Test
     public void whatFollowsADamagedLogIsAppended() throws IOException {
         for (long[] victims : new long[][] {{200}, {399, 400}}) {
-            DamagedContents expected = damaged(victims);
+            DamagedLogModel expected = damaged(victims);
             if (expected == null) {
                 return;
             }
-            change(expected, new LogChange.Append(marked(401, 420, 3)));
-            change(expected, new LogChange.Append(marked(421, 421, 3)));
+            change(expected, new LogChange.Append(uniqueEntries(401, 420, 3)));
+            change(expected, new LogChange.Append(uniqueEntries(421, 421, 3)));
         }
     }
 
@@ -69,40 +69,40 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     @Test
     public void theSuffixIsTruncatedAnywhereInADamagedLog() throws IOException {
         for (long from : new long[] {200, 150, 300, 201, 202, 203, 1}) {
-            DamagedContents expected = damaged(200, 201, 202, 350);
+            DamagedLogModel expected = damaged(200, 201, 202, 350);
             if (expected == null) {
                 return;
             }
             change(expected, new LogChange.TruncateSuffix(from));
-            change(expected, new LogChange.Append(marked(from, from + 9, 4)));
+            change(expected, new LogChange.Append(uniqueEntries(from, from + 9, 4)));
         }
     }
 
     @Test
     public void thePrefixIsTruncatedAnywhereInADamagedLog() throws IOException {
         for (long through : new long[] {200, 150, 300, 199, 201, 202, 400}) {
-            DamagedContents expected = damaged(50, 200, 201, 202);
+            DamagedLogModel expected = damaged(50, 200, 201, 202);
             if (expected == null) {
                 return;
             }
             change(expected, new LogChange.TruncatePrefix(through));
-            change(expected, new LogChange.Append(marked(401, 410, 4)));
+            change(expected, new LogChange.Append(uniqueEntries(401, 410, 4)));
         }
     }
 
     @Test
     public void aResetDropsAllDamage() throws IOException {
-        DamagedContents expected = damaged(1, 200, 400);
+        DamagedLogModel expected = damaged(1, 200, 400);
         if (expected != null) {
             change(expected, new LogChange.Reset(new LogPosition(300, 5)));
-            change(expected, new LogChange.Append(marked(301, 310, 5)));
+            change(expected, new LogChange.Append(uniqueEntries(301, 310, 5)));
         }
     }
 
     /** Alternates random changes and random damage. */
     @Test
     public void aLogThatIsDamagedAgainAndAgainKeepsWhatIsWhole() throws IOException {
-        DamagedContents expected = damaged(200);
+        DamagedLogModel expected = damaged(200);
         if (expected == null) {
             return;
         }
@@ -110,8 +110,8 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
         Random random = new Random(seed);
         for (int round = 0; round < ROUNDS; round++) {
             for (int i = 0; i < 5; i++) {
-                LogChange change = LogChange.random(random, expected.contents(), LogChange.Size.ANY);
-                change.in(store());
+                LogChange change = LogChange.random(random, expected.contents(), LogChange.ChangeSize.ANY);
+                change.applyTo(store());
                 expected.change(change);
             }
             store().sync();
@@ -125,8 +125,8 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     }
 
     /** Makes a change and checks that the remaining damage is still reported after reopening. */
-    private void change(DamagedContents expected, LogChange change) throws IOException {
-        change.in(store());
+    private void change(DamagedLogModel expected, LogChange change) throws IOException {
+        change.applyTo(store());
         expected.change(change);
         expected.assertFoundIn(store());
         store().sync();
@@ -137,7 +137,7 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
      * Creates a log of 400 entries in two terms, then syncs, damages and reopens it. Returns null if the test can't
      * damage the store.
      */
-    private @Nullable DamagedContents damaged(long... victims) throws IOException {
+    private @Nullable DamagedLogModel damaged(long... victims) throws IOException {
         if (!durable()) {
             return null;
         }
@@ -149,13 +149,13 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
         LogContents contents = new LogContents();
         LogStore store = store();
         store.reset(LogPosition.START);
-        for (List<LogEntry> entries : List.of(marked(1, 180, 1), marked(181, 400, 2))) {
+        for (List<LogEntry> entries : List.of(uniqueEntries(1, 180, 1), uniqueEntries(181, 400, 2))) {
             store.append(entries);
             contents.append(entries);
         }
         store.sync();
         store.close();
-        DamagedContents damaged = new DamagedContents(contents);
+        DamagedLogModel damaged = new DamagedLogModel(contents);
         for (long victim : victims) {
             damage(damaged, damaged.entry(victim));
         }
@@ -164,7 +164,7 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     }
 
     /** Damages an intact entry, if its payload is long enough to be found on disk. */
-    private void damage(DamagedContents log, LogEntry entry) throws IOException {
+    private void damage(DamagedLogModel log, LogEntry entry) throws IOException {
         Optional<LogStoreFaults> faults = faults();
         if (entry.payload().length >= 16 && !log.isDamaged(entry.index()) && faults.isPresent()) {
             faults.get().damage(directory(), entry);
@@ -173,7 +173,7 @@ public abstract class LogStoreDamageContract extends LogStoreRecordsContract {
     }
 
     /** Entries with unique payloads. */
-    private static List<LogEntry> marked(long from, long to, long term) {
+    private static List<LogEntry> uniqueEntries(long from, long to, long term) {
         List<LogEntry> entries = new ArrayList<>();
         for (long index = from; index <= to; index++) {
             byte[] payload = new byte[PAYLOAD_BYTES];

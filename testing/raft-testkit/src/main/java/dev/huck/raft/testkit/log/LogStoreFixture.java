@@ -29,7 +29,7 @@ public abstract class LogStoreFixture {
     private static final String SEED = "huck.log.seed";
     private static final String FULL = "huck.log.full";
     /** System property: seconds after which an operation that should be instant counts as a deadlock. */
-    static final String PATIENCE = "huck.log.patience";
+    static final String TIMEOUT_PROPERTY = "huck.log.patience";
 
     private @Nullable Path temporary;
     private @Nullable LogStore open;
@@ -131,7 +131,7 @@ public abstract class LogStoreFixture {
     }
 
     /** An operation on the store. */
-    interface Step {
+    interface StoreAction {
         void run() throws IOException;
     }
 
@@ -141,7 +141,7 @@ public abstract class LogStoreFixture {
      *
      * @param otherwise the failure message if the operation does not finish in time
      */
-    final void endsInTime(String otherwise, Step step) throws IOException {
+    final void runWithTimeout(String otherwise, StoreAction step) throws IOException {
         FutureTask<@Nullable Void> task = new FutureTask<>(() -> {
             step.run();
             return null;
@@ -150,7 +150,7 @@ public abstract class LogStoreFixture {
         thread.setDaemon(true);
         thread.start();
         try {
-            task.get(Integer.getInteger(PATIENCE, 30), TimeUnit.SECONDS);
+            task.get(Integer.getInteger(TIMEOUT_PROPERTY, 30), TimeUnit.SECONDS);
         } catch (TimeoutException e) {
             open = null;
             throw new AssertionError(otherwise, e);

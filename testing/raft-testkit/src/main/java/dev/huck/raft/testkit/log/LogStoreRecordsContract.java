@@ -63,14 +63,14 @@ public abstract class LogStoreRecordsContract extends LogStoreCrashContract {
         if (!durable()) {
             return;
         }
-        LogContents contents = writeALogWithAPast();
+        LogContents contents = writeTruncatedAndCompactedLog();
         List<StoredRecord> records =
                 faults().isEmpty() ? List.of() : faults().get().records(directory());
         if (records.isEmpty()) {
             skipped("damage to records of every kind", "its test does not override faults() with records()");
             return;
         }
-        new DamageRun(provider(), directory(), inTemporary("damaged"), contents, seed("damage"), runsBriefly())
+        new DamageInjectionRun(provider(), directory(), inTemporary("damaged"), contents, seed("damage"), runsBriefly())
                 .run(records);
     }
 
@@ -78,7 +78,7 @@ public abstract class LogStoreRecordsContract extends LogStoreCrashContract {
      * Writes a log that was truncated, compacted and reopened, with a large entry and enough small ones that a B-tree
      * has inner pages.
      */
-    private LogContents writeALogWithAPast() throws IOException {
+    private LogContents writeTruncatedAndCompactedLog() throws IOException {
         List<LogChange> changes = List.of(
                 new LogChange.Append(entries(1, 40, 1)),
                 new LogChange.TruncatePrefix(5),
@@ -91,8 +91,8 @@ public abstract class LogStoreRecordsContract extends LogStoreCrashContract {
                 new LogChange.Sync());
         LogContents contents = new LogContents();
         for (LogChange change : changes) {
-            change.in(contents);
-            change.in(change instanceof LogChange.TruncatePrefix ? reopen() : store());
+            change.applyTo(contents);
+            change.applyTo(change instanceof LogChange.TruncatePrefix ? reopen() : store());
         }
         store().close();
         return contents;

@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.planted;
 
 import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.Profile;
+import dev.huck.raft.testkit.sim.profile.RunProfile;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A bug is read from a text file with the lines {@code title:}, {@code search:} (for bugs of the consensus core: the
  * options of a model-checking search that finds the bug), {@code needs:} (rare features that a run must have to reveal
- * the bug: see {@link Profile#has}) and {@code file:} (relative to the source folder), followed by changes. In each
+ * the bug: see {@link RunProfile#has}) and {@code file:} (relative to the source folder), followed by changes. In each
  * change, the lines between {@code <<<<} and {@code ====} are replaced by the lines up to {@code >>>>}. A further
  * {@code file:} starts the changes of another file. The old lines must occur exactly once: a patch that does not match
  * the sources is an error.
@@ -27,11 +27,11 @@ final class PlantedBug {
     private final String title;
     private final @Nullable String search;
     private final List<String> needs;
-    private final List<Edit> edits;
+    private final List<SourceEdit> edits;
 
-    private record Edit(String file, String find, String replacement) {}
+    private record SourceEdit(String file, String find, String replacement) {}
 
-    private PlantedBug(String name, String title, @Nullable String search, List<String> needs, List<Edit> edits) {
+    private PlantedBug(String name, String title, @Nullable String search, List<String> needs, List<SourceEdit> edits) {
         this.name = name;
         this.title = title;
         this.search = search;
@@ -54,11 +54,11 @@ final class PlantedBug {
     }
 
     /** Returns whether the run of a seed has the features that are needed to reveal the bug. */
-    boolean canBeSeen(long seed) {
+    boolean isDetectableWith(long seed) {
         if (needs.isEmpty()) {
             return true;
         }
-        Profile profile = Profile.draw(new SimWorld(seed, null), FaultKind.all());
+        RunProfile profile = RunProfile.draw(new SimWorld(seed, null), FaultKind.all());
         return needs.stream().allMatch(profile::has);
     }
 
@@ -86,14 +86,14 @@ final class PlantedBug {
         StringBuilder find = new StringBuilder();
         StringBuilder replacement = new StringBuilder();
         StringBuilder part = null;
-        List<Edit> edits = new ArrayList<>();
+        List<SourceEdit> edits = new ArrayList<>();
         for (String line : lines) {
             if (line.equals("<<<<")) {
                 part = find;
             } else if (line.equals("====")) {
                 part = replacement;
             } else if (line.equals(">>>>")) {
-                edits.add(new Edit(file, find.toString(), replacement.toString()));
+                edits.add(new SourceEdit(file, find.toString(), replacement.toString()));
                 find.setLength(0);
                 replacement.setLength(0);
                 part = null;
@@ -125,7 +125,7 @@ final class PlantedBug {
      */
     Map<String, String> plant(Path sources) throws IOException {
         Map<String, String> changed = new LinkedHashMap<>();
-        for (Edit edit : edits) {
+        for (SourceEdit edit : edits) {
             String before = changed.get(edit.file);
             if (before == null) {
                 before = Files.readString(sources.resolve(edit.file));

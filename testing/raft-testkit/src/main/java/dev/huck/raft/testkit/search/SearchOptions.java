@@ -51,15 +51,15 @@ public final class SearchOptions {
     private int states;
 
     /** Parses options in the format of the command line. */
-    static Bounds parse(String options) {
+    static SearchBounds parse(String options) {
         SearchOptions parsed = new SearchOptions();
         new CommandLine(CommandLine.Model.CommandSpec.forAnnotatedObject(parsed))
                 .parseArgs(options.isBlank() ? new String[0] : options.trim().split(" +"));
         return parsed.bounds();
     }
 
-    public Bounds bounds() {
-        return new Bounds(
+    public SearchBounds bounds() {
+        return new SearchBounds(
                 nodes,
                 voters == 0 ? nodes : voters,
                 terms,

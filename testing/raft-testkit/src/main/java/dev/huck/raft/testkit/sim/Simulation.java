@@ -2,17 +2,17 @@ package dev.huck.raft.testkit.sim;
 
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.Role;
-import dev.huck.raft.core.check.CoreView;
-import dev.huck.raft.core.cluster.Member;
-import dev.huck.raft.testkit.sim.cluster.Application;
-import dev.huck.raft.testkit.sim.cluster.Invariants;
-import dev.huck.raft.testkit.sim.cluster.RaftNodes;
+import dev.huck.raft.core.consensus.invariant.ConsensusView;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.testkit.sim.cluster.InvariantChecker;
+import dev.huck.raft.testkit.sim.cluster.RaftNodeFactory;
+import dev.huck.raft.testkit.sim.cluster.SimApplication;
 import dev.huck.raft.testkit.sim.cluster.SimCluster;
-import dev.huck.raft.testkit.sim.faults.Absence;
-import dev.huck.raft.testkit.sim.faults.Faults;
-import dev.huck.raft.testkit.sim.faults.Operator;
+import dev.huck.raft.testkit.sim.faults.FaultScheduler;
+import dev.huck.raft.testkit.sim.faults.MinorityOutage;
+import dev.huck.raft.testkit.sim.faults.SimOperator;
 import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.Profile;
+import dev.huck.raft.testkit.sim.profile.RunProfile;
 import dev.huck.raft.testkit.sim.profile.RunSpec;
 import dev.huck.raft.testkit.sim.world.NodeFactory;
 import dev.huck.raft.testkit.sim.world.SimEvent;
@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 public final class Simulation {
     private static final long MILLI = 1_000_000L;
     /** After this time, the requests of clients that have disconnected have timed out. */
-    private static final long LONG_UP = 2_500 * MILLI;
+    private static final long REQUEST_DRAIN_NANOS = 2_500 * MILLI;
 
-    private static final long FORMATION = 30_000 * MILLI;
+    private static final long BOOTSTRAP_TIMEOUT_NANOS = 30_000 * MILLI;
     /**
      * Ten times the nodes' default maximum election timeout. A frame takes at most a tenth of the minimum election
      * timeout.
@@ -50,25 +50,25 @@ public final class Simulation {
      * How long a minority is disconnected and, in the next constant, how long the cluster is observed after the
      * minority has returned.
      */
-    private static final long AWAY = 3 * ELECTION;
+    private static final long OUTAGE_NANOS = 3 * ELECTION;
 
-    private static final long BACK = 2 * ELECTION;
+    private static final long AFTER_OUTAGE_NANOS = 2 * ELECTION;
     /** The limit of events in a run, many times more than the busiest run needs. */
-    private static final long MOST_EVENTS = 2_000_000;
+    private static final long MAX_EVENTS = 2_000_000;
 
     private final SimWorld world;
-    private final Profile profile;
-    private final Invariants invariants;
+    private final RunProfile profile;
+    private final InvariantChecker invariants;
     private final SimCluster cluster;
-    private final Application application;
-    private final Operator operator;
-    private final Faults faults;
+    private final SimApplication application;
+    private final SimOperator operator;
+    private final FaultScheduler faults;
     private final long chaosNanos;
     /** Whether only a bare quorum was healed at the end of the faults. */
-    private boolean isCore;
+    private boolean isBareQuorum;
 
     /** Whether the simulated operator still repairs the membership. */
-    private boolean tidies = true;
+    private boolean isOperatorActive = true;
 
     /**
      * Sets up the run that a specification describes.
@@ -76,7 +76,7 @@ public final class Simulation {
      * @param trace receives a readable transcript; null for none
      */
     public Simulation(RunSpec spec, @Nullable Consumer<String> trace) {
-        this(spec, new RaftNodes(), trace);
+        this(spec, new RaftNodeFactory(), trace);
     }
 
     Simulation(RunSpec spec, NodeFactory factory, @Nullable Consumer<String> trace) {
@@ -85,29 +85,31 @@ public final class Simulation {
 
     /** Creates the application of a cluster. */
     interface ApplicationFactory {
-        Application make(SimWorld world, Profile profile, Invariants invariants, List<SimHost> hosts);
+        SimApplication make(SimWorld world, RunProfile profile, InvariantChecker invariants, List<SimHost> hosts);
     }
 
     Simulation(RunSpec spec, NodeFactory factory, ApplicationFactory applications, @Nullable Consumer<String> trace) {
         world = new SimWorld(spec.seed(), trace);
-        profile = Profile.draw(world, spec.faults());
-        chaosNanos = spec.millis() == 0 ? profile.chaosNanos : Math.min(profile.chaosNanos, spec.millis() * MILLI);
-        invariants = new Invariants(world, profile.durability, profile.syncWindow(), profile.clocksAreGood());
+        profile = RunProfile.draw(world, spec.faults());
+        chaosNanos =
+                spec.millis() == 0 ? profile.faultPhaseNanos : Math.min(profile.faultPhaseNanos, spec.millis() * MILLI);
+        invariants =
+                new InvariantChecker(world, profile.durability, profile.syncWindow(), profile.isDriftWithinBound());
         cluster = new SimCluster(world, profile, factory, invariants);
         application = applications.make(world, profile, invariants, cluster.hosts());
         cluster.application(application);
-        operator = new Operator(world, cluster);
-        faults = new Faults(world, cluster, profile, spec, operator, application);
+        operator = new SimOperator(world, cluster);
+        faults = new FaultScheduler(world, cluster, profile, spec, operator, application);
     }
 
-    private static Application application(
-            SimWorld world, Profile profile, Invariants invariants, List<SimHost> hosts) {
+    private static SimApplication application(
+            SimWorld world, RunProfile profile, InvariantChecker invariants, List<SimHost> hosts) {
         if (profile.lists) {
             return StormApplication.ofLists(world, profile, hosts);
         }
         return profile.queues
                 ? StormApplication.ofQueues(world, profile, hosts)
-                : new NumbersApplication(world, profile, invariants, hosts);
+                : new RegisterApplication(world, profile, invariants, hosts);
     }
 
     SimCluster cluster() {
@@ -119,8 +121,8 @@ public final class Simulation {
      *
      * @return names such as {@code crash.3}
      */
-    public List<String> happened() {
-        return List.copyOf(faults.happened());
+    public List<String> injectedFaults() {
+        return List.copyOf(faults.injectedFaults());
     }
 
     /** Returns the kinds of faults that occurred. */
@@ -129,55 +131,60 @@ public final class Simulation {
     }
 
     /** Executes the run to its end or to the first violation. */
-    public Outcome run() {
+    public SimulationResult run() {
         if (world.isTraced()) {
             world.trace(-1, profile.toString());
         }
-        form();
-        if (reaches(this::isFormed, FORMATION)) {
+        bootstrap();
+        if (tryRunUntil(this::isBootstrapped, BOOTSTRAP_TIMEOUT_NANOS)) {
             world.trace(-1, "the cluster has bootstrapped");
-            chaos();
-        } // If the cluster has not bootstrapped by now, load and faults have kept new nodes from catching up; it must bootstrap after healing.
+            runWithFaults();
+        } // If the cluster has not bootstrapped by now, load and faults have kept new nodes from catching up; it must
+        // bootstrap after healing.
         if (world.violation() == null) {
             heal();
         }
-        if (runUntil(cluster.health()::isLed, TEN_ELECTIONS, "no leader within ten election timeouts of healing")
-                && settles()) {
+        if (runUntil(cluster.health()::hasLeader, TEN_ELECTIONS, "no leader within ten election timeouts of healing")
+                && converges()) {
             long settledAt = world.now();
-            application.judge();
-            if (world.violation() == null && !isCore) { // A bare quorum needs all its nodes, so no minority can be disconnected from it.
-                missAMinority();
-                reaches(() -> world.now() > settledAt + LONG_UP, LONG_UP);
-                cluster.allIsAnswered();
+            application.verify();
+            if (world.violation() == null
+                    && !isBareQuorum) { // A bare quorum needs all its nodes, so no minority can be disconnected from
+                // it.
+                checkMinorityOutage();
+                tryRunUntil(() -> world.now() > settledAt + REQUEST_DRAIN_NANOS, REQUEST_DRAIN_NANOS);
+                cluster.checkAllMemoryReleased();
             }
         }
-        return new Outcome(
+        return new SimulationResult(
                 world.violation(),
                 world.events(),
                 world.hash(),
                 world.now(),
                 invariants.leaders(),
-                application.done(),
+                application.answeredCount(),
                 cluster.losses());
     }
 
-    private void chaos() {
+    private void runWithFaults() {
         faults.start();
         long end = world.now() + chaosNanos;
-        cluster.calmAt(end);
-        while (world.now() < end && world.events() < MOST_EVENTS && world.step()) {}
+        cluster.faultsEndAt(end);
+        while (world.now() < end && world.events() < MAX_EVENTS && world.step()) {}
         if (world.violation() == null
                 && profile.durability != Durability.HIGH
                 && profile.rate(FaultKind.RACK_CUT) > 0
-                && cluster.health().isWhole()
-                && !cluster.corruption().isSomewhere() // The other nodes might have to fetch their lost data from the corrupted node.
-                && application.expectsLoss()) {
+                && cluster.health().isFullyHealthy()
+                && !cluster.corruption()
+                        .affectsAnyHost() // The other nodes might have to fetch their lost data from the corrupted
+                // node.
+                && application.prepareForDataLoss()) {
             profile.happened(FaultKind.RACK_CUT);
-            cluster.cutRack();
+            cluster.cutPowerEverywhere();
         }
     }
 
-    private void form() {
+    private void bootstrap() {
         List<SimHost> hosts = cluster.hosts();
         for (int i = 0; i < profile.voters; i++) {
             if (i > 0) {
@@ -188,59 +195,59 @@ public final class Simulation {
         application.start();
     }
 
-    private boolean isFormed() {
+    private boolean isBootstrapped() {
         SimHost leader = cluster.leader();
-        CoreView core = leader == null ? null : cluster.core(leader);
+        ConsensusView core = leader == null ? null : cluster.core(leader);
         if (core == null || core.role() != Role.LEADER) {
             return false;
         }
         List<Member> members = core.configuration().members();
         return members.size() == profile.voters
-                && members.stream().allMatch(member -> member.part() == Member.Part.VOTER);
+                && members.stream().allMatch(member -> member.votingStatus() == Member.VotingStatus.VOTER);
     }
 
     /** Disconnects a minority of the healed cluster and lets it return. The leader must not change. */
-    private void missAMinority() {
-        tidies = false;
-        Absence absence = new Absence(world, cluster);
-        if (!runUntil(() -> absence.isAtRest(ELECTION), TEN_ELECTIONS, "leadership does not stabilise")
-                || !absence.begin(AWAY)) {
+    private void checkMinorityOutage() {
+        isOperatorActive = false;
+        MinorityOutage absence = new MinorityOutage(world, cluster);
+        if (!runUntil(() -> absence.isLeaderStable(ELECTION), TEN_ELECTIONS, "leadership does not stabilise")
+                || !absence.begin(OUTAGE_NANOS)) {
             return;
         }
-        if (reaches(() -> absence.loss() != null, AWAY + BACK)) {
-            world.violated("a returning minority causes no election", String.valueOf(absence.loss()));
+        if (tryRunUntil(() -> absence.leadershipLoss() != null, OUTAGE_NANOS + AFTER_OUTAGE_NANOS)) {
+            world.violated("a returning minority causes no election", String.valueOf(absence.leadershipLoss()));
         }
     }
 
     private void heal() {
         faults.stop();
-        isCore = profile.rate(FaultKind.CORE) > 0 && cluster.quorumCore().keep(world.random("core"));
-        if (isCore) {
+        isBareQuorum = profile.rate(FaultKind.CORE) > 0 && cluster.bareQuorum().reduceToQuorum(world.random("core"));
+        if (isBareQuorum) {
             profile.happened(FaultKind.CORE);
         }
-        world.trace(-1, isCore ? "only a bare quorum is healed" : "everything is healed");
+        world.trace(-1, isBareQuorum ? "only a bare quorum is healed" : "everything is healed");
         cluster.heal();
         application.finish();
-        everySecond(isCore ? operator::tryDisksOfTheGone : operator::tidy);
+        everySecond(isBareQuorum ? operator::probeDownedLeaders : operator::repairMembership);
     }
 
     private void everySecond(Runnable work) {
-        world.planIn(1_000 * MILLI, SimEvent.Kind.CONTROL, 0, () -> {
-            if (tidies) {
+        world.scheduleIn(1_000 * MILLI, SimEvent.EventType.CONTROL, 0, () -> {
+            if (isOperatorActive) {
                 work.run();
                 everySecond(work);
             }
         });
     }
 
-    private boolean settles() {
+    private boolean converges() {
         long within = CONVERGENCE + cluster.health().snapshotNanos();
         // A large cluster can take most of that time to identify a corrupted state machine. Once that node is wiped,
         // the time limit starts again.
-        return reaches(this::isSettled, within)
+        return tryRunUntil(this::isSettled, within)
                 || runUntil(
                         this::isSettled,
-                        operator.emptiedWrongAt() + within - world.now(),
+                        operator.corruptedNodeWipedAt() + within - world.now(),
                         "the healed cluster does not converge");
     }
 
@@ -249,17 +256,17 @@ public final class Simulation {
     }
 
     private boolean runUntil(BooleanSupplier reached, long within, String otherwise) {
-        if (reaches(reached, within)) {
+        if (tryRunUntil(reached, within)) {
             return true;
         }
         if (world.violation() == null) {
-            world.violated("liveness", otherwise + ":" + cluster.health().picture());
+            world.violated("liveness", otherwise + ":" + cluster.health().describeNodes());
         }
         return false;
     }
 
     /** Runs events until a condition holds; returns false if the time is up or an invariant is violated. */
-    private boolean reaches(BooleanSupplier reached, long within) {
+    private boolean tryRunUntil(BooleanSupplier reached, long within) {
         long end = world.now() + within;
         int countdown = 0;
         while (world.step()) {
@@ -268,7 +275,7 @@ public final class Simulation {
                 if (reached.getAsBoolean()) {
                     return true;
                 }
-                if (world.now() > end || world.events() > MOST_EVENTS) {
+                if (world.now() > end || world.events() > MAX_EVENTS) {
                     return false;
                 }
             }

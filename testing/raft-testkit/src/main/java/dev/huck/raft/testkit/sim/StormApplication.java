@@ -3,17 +3,17 @@ package dev.huck.raft.testkit.sim;
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.testkit.check.ReplicaAgreement;
+import dev.huck.raft.testkit.check.DeterminismCheck;
 import dev.huck.raft.testkit.sim.client.ListHistory;
-import dev.huck.raft.testkit.sim.client.ProgramClient;
 import dev.huck.raft.testkit.sim.client.QueueHistory;
 import dev.huck.raft.testkit.sim.client.StormClient;
-import dev.huck.raft.testkit.sim.cluster.Application;
-import dev.huck.raft.testkit.sim.machine.ListMachine;
-import dev.huck.raft.testkit.sim.machine.MachineTrouble;
-import dev.huck.raft.testkit.sim.machine.QueueMachine;
-import dev.huck.raft.testkit.sim.machine.WatchedMachine;
-import dev.huck.raft.testkit.sim.profile.Profile;
+import dev.huck.raft.testkit.sim.client.StormProgramClient;
+import dev.huck.raft.testkit.sim.cluster.SimApplication;
+import dev.huck.raft.testkit.sim.machine.AppendOnlyListMachine;
+import dev.huck.raft.testkit.sim.machine.BlockingQueueMachine;
+import dev.huck.raft.testkit.sim.machine.DeterminismCheckingMachine;
+import dev.huck.raft.testkit.sim.machine.StateMachineFaults;
+import dev.huck.raft.testkit.sim.profile.RunProfile;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
@@ -30,27 +30,27 @@ import java.util.random.RandomGenerator;
  * The application of a {@code Storm} test: a user's state machine, and clients that send the user's commands. The
  * replicas are compared with each other.
  */
-final class StormApplication implements Application {
+final class StormApplication implements SimApplication {
     private final StormRun storm;
-    private final ReplicaAgreement agreement;
+    private final DeterminismCheck agreement;
     private final List<StormClient> clients = new ArrayList<>();
-    private final List<ProgramClient> programs = new ArrayList<>();
+    private final List<StormProgramClient> programs = new ArrayList<>();
     private final List<SimHost> hosts;
     private final Runnable judge;
 
-    StormApplication(StormRun storm, SimWorld world, Profile profile, List<SimHost> hosts) {
-        this(storm, world, profile, hosts, StormClient.History.NONE, () -> {});
+    StormApplication(StormRun storm, SimWorld world, RunProfile profile, List<SimHost> hosts) {
+        this(storm, world, profile, hosts, StormClient.CommandHistory.NONE, () -> {});
     }
 
     private StormApplication(
             StormRun storm,
             SimWorld world,
-            Profile profile,
+            RunProfile profile,
             List<SimHost> hosts,
-            StormClient.History history,
+            StormClient.CommandHistory history,
             Runnable judge) {
         this.storm = storm;
-        this.agreement = new ReplicaAgreement(world::violated);
+        this.agreement = new DeterminismCheck(world::violated);
         this.hosts = hosts;
         this.judge = judge;
         Function<? super RandomGenerator, Command> commands = storm.commands();
@@ -58,23 +58,23 @@ final class StormApplication implements Application {
             clients.add(new StormClient(world, hosts, profile, commands, i, history));
         }
         for (StormProgram program : storm.programs().apply(world.random("programs"))) {
-            programs.add(new ProgramClient(world, hosts, profile, program, 10 + programs.size()));
+            programs.add(new StormProgramClient(world, hosts, profile, program, 10 + programs.size()));
         }
     }
 
     /** Creates the simulator's own application of append-only lists, whose client history is checked as well. */
-    static StormApplication ofLists(SimWorld world, Profile profile, List<SimHost> hosts) {
-        ListHistory history = new ListHistory(world::violated, profile.promised(profile.consistency));
-        StormRun lists = new StormRun(ListMachine::new, ListMachine::command, 64, true);
-        return new StormApplication(lists, world, profile, hosts, history, history::judge);
+    static StormApplication ofLists(SimWorld world, RunProfile profile, List<SimHost> hosts) {
+        ListHistory history = new ListHistory(world::violated, profile.guaranteedConsistency(profile.consistency));
+        StormRun lists = new StormRun(AppendOnlyListMachine::new, AppendOnlyListMachine::command, 64, true);
+        return new StormApplication(lists, world, profile, hosts, history, history::verify);
     }
 
     /** Creates the simulator's own application of queues, which have expiring elements and blocking commands. */
-    static StormApplication ofQueues(SimWorld world, Profile profile, List<SimHost> hosts) {
-        QueueHistory history =
-                new QueueHistory(world::violated, profile.promised(profile.consistency) != Consistency.LOW);
-        StormRun queues = new StormRun(QueueMachine::new, QueueMachine::command, 64, true);
-        return new StormApplication(queues, world, profile, hosts, history, () -> history.judge(left(hosts)));
+    static StormApplication ofQueues(SimWorld world, RunProfile profile, List<SimHost> hosts) {
+        QueueHistory history = new QueueHistory(
+                world::violated, profile.guaranteedConsistency(profile.consistency) != Consistency.LOW);
+        StormRun queues = new StormRun(BlockingQueueMachine::new, BlockingQueueMachine::command, 64, true);
+        return new StormApplication(queues, world, profile, hosts, history, () -> history.verify(left(hosts)));
     }
 
     /** Returns the elements left in the queues of the replica that has applied the most commands. */
@@ -85,9 +85,9 @@ final class StormApplication implements Application {
             SimProcess process = host.process();
             if (process != null
                     && process.isAlive()
-                    && process.machine() instanceof WatchedMachine machine
+                    && process.machine() instanceof DeterminismCheckingMachine machine
                     && machine.position() > newest
-                    && machine.watched() instanceof QueueMachine queues) {
+                    && machine.watched() instanceof BlockingQueueMachine queues) {
                 newest = machine.position();
                 left = queues.elements();
             }
@@ -96,33 +96,35 @@ final class StormApplication implements Application {
     }
 
     @Override
-    public Machine machine(SimProcess process, MachineTrouble trouble) {
+    public Machine machine(SimProcess process, StateMachineFaults trouble) {
         String who = "n" + (process.host().number() + 1);
         Supplier<? extends Machine> machines = storm.machines();
-        return new WatchedMachine(who, machines, agreement, trouble, storm.comparesStates() ? storm.stateEvery() : 0);
+        return new DeterminismCheckingMachine(
+                who, machines, agreement, trouble, storm.comparesStates() ? storm.stateEvery() : 0);
     }
 
     @Override
     public boolean isUpToDate(SimProcess process) {
-        return process.machine() instanceof WatchedMachine machine && machine.position() == agreement.last();
+        return process.machine() instanceof DeterminismCheckingMachine machine
+                && machine.position() == agreement.last();
     }
 
     @Override
     public void start() {
         clients.forEach(StormClient::start);
-        programs.forEach(ProgramClient::start);
+        programs.forEach(StormProgramClient::start);
     }
 
     @Override
     public void finish() {
         clients.forEach(StormClient::finish);
-        programs.forEach(ProgramClient::finish);
+        programs.forEach(StormProgramClient::finish);
     }
 
     @Override
     public boolean isFinished() {
         return clients.stream().allMatch(StormClient::isFinished)
-                && programs.stream().allMatch(ProgramClient::isFinished);
+                && programs.stream().allMatch(StormProgramClient::isFinished);
     }
 
     @Override
@@ -138,15 +140,15 @@ final class StormApplication implements Application {
      * whole log, so their states must be equal.
      */
     @Override
-    public void judge() {
+    public void verify() {
         clients.forEach(StormClient::hangUp);
-        programs.forEach(ProgramClient::leave);
+        programs.forEach(StormProgramClient::disconnectAll);
         for (SimHost host : hosts) {
             SimProcess process = host.process();
             if (storm.comparesStates()
                     && process != null
                     && process.isAlive()
-                    && process.machine() instanceof WatchedMachine machine
+                    && process.machine() instanceof DeterminismCheckingMachine machine
                     && machine.position() == agreement.last()) {
                 machine.compareState();
             }
@@ -156,13 +158,13 @@ final class StormApplication implements Application {
 
     /** Returns false, because replicas would later be compared with the results of lost entries. */
     @Override
-    public boolean expectsLoss() {
+    public boolean prepareForDataLoss() {
         return false;
     }
 
     @Override
-    public int done() {
-        return clients.stream().mapToInt(StormClient::done).sum()
-                + programs.stream().mapToInt(ProgramClient::done).sum();
+    public int answeredCount() {
+        return clients.stream().mapToInt(StormClient::answeredCount).sum()
+                + programs.stream().mapToInt(StormProgramClient::answeredCount).sum();
     }
 }

@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.sim;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.testkit.sim.cluster.RaftNodes;
+import dev.huck.raft.testkit.sim.cluster.RaftNodeFactory;
 import dev.huck.raft.testkit.sim.profile.RunSpec;
 import dev.huck.raft.testkit.storm.program.StormProgram;
 import java.util.List;
@@ -42,10 +42,10 @@ public record StormRun(
      *
      * @param trace receives a readable transcript; null for none
      */
-    public Outcome run(RunSpec spec, @Nullable Consumer<String> trace) {
+    public SimulationResult run(RunSpec spec, @Nullable Consumer<String> trace) {
         return new Simulation(
                         spec,
-                        new RaftNodes(),
+                        new RaftNodeFactory(),
                         (world, profile, invariants, hosts) -> new StormApplication(this, world, profile, hosts),
                         trace)
                 .run();

@@ -4,12 +4,12 @@ import dev.huck.raft.api.Client;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Options;
-import dev.huck.raft.core.contract.NoMail;
-import dev.huck.raft.core.contract.ReplicatedMachine;
-import dev.huck.raft.core.host.Host;
-import dev.huck.raft.core.host.RealEnvironment;
+import dev.huck.raft.core.engine.NoOpDigestChannel;
+import dev.huck.raft.core.engine.ReplicatedMachine;
 import dev.huck.raft.core.node.ClientService;
-import dev.huck.raft.core.storage.SnapshotFiles;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.jvm.ProductionEnvironment;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
@@ -25,7 +25,7 @@ public final class SoloNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SoloNode.class);
     private static final Options OPTIONS = Options.builder().build();
 
-    private final RealEnvironment environment;
+    private final ProductionEnvironment environment;
     private final ClientService clients;
     private final ReplicatedMachine machine;
 
@@ -37,12 +37,12 @@ public final class SoloNode implements AutoCloseable {
      * @throws IOException if the directory can't be used
      */
     public SoloNode(Path directory, Supplier<? extends Machine> machines) throws IOException {
-        environment = new RealEnvironment(
+        environment = new ProductionEnvironment(
                 Options.builder().directory(directory).build(),
                 failure -> LOG.error(
                         "this solo node has failed and no longer answers: close it and open another", failure));
         try {
-            SnapshotFiles snapshots = SnapshotFiles.open(environment.disk(), 2);
+            SnapshotStore snapshots = SnapshotStore.open(environment.disk(), 2);
             if (snapshots.newest() != null) {
                 throw new HuckException.StartFailed(
                         "ERR " + directory
@@ -50,9 +50,9 @@ public final class SoloNode implements AutoCloseable {
                         null);
             }
             clients = new ClientService(
-                    Host.of(environment, OPTIONS, new NoTransport()), machines, snapshots, this::close);
-            SoloLog log = new SoloLog(environment);
-            machine = clients.open(log, log, new NoMail(1));
+                    ProcessResources.of(environment, OPTIONS, new NoOpTransport()), machines, snapshots, this::close);
+            SingleNodeReplicator log = new SingleNodeReplicator(environment);
+            machine = clients.open(log, log, new NoOpDigestChannel(1));
             log.serve(machine);
         } catch (IOException | RuntimeException e) {
             environment.close();
@@ -70,7 +70,7 @@ public final class SoloNode implements AutoCloseable {
     @Override
     public void close() {
         machine.close(() -> {});
-        machine.end();
+        machine.releaseResources();
         environment.close();
     }
 }

@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.storm;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Machine;
-import dev.huck.raft.testkit.sim.Outcome;
+import dev.huck.raft.testkit.sim.SimulationResult;
 import dev.huck.raft.testkit.sim.StormRun;
 import dev.huck.raft.testkit.sim.profile.FaultKind;
 import dev.huck.raft.testkit.sim.profile.RunSpec;
@@ -201,7 +201,7 @@ public final class Storm {
         run(seed, transcript);
     }
 
-    private Outcome run(long seed, @Nullable Consumer<String> trace) {
+    private SimulationResult run(long seed, @Nullable Consumer<String> trace) {
         if (commands == null && programs == null) {
             throw new IllegalStateException("call commands(…) or programs(…) before you run a storm");
         }

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
  * {@code SKIPPED}.
  */
 public abstract class TransportContract {
-    private static final long PATIENCE = TimeUnit.SECONDS.toNanos(30);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int MIB = 1 << 20;
 
     /**
@@ -77,12 +77,12 @@ public abstract class TransportContract {
         return Optional.empty();
     }
 
-    private Station open() throws IOException {
+    private FakeGateway open() throws IOException {
         return open("127.0.0.1:0");
     }
 
-    private Station open(String address) throws IOException {
-        return new Station(provider(), options(address));
+    private FakeGateway open(String address) throws IOException {
+        return new FakeGateway(provider(), options(address));
     }
 
     private static Options options(String address) {
@@ -92,7 +92,7 @@ public abstract class TransportContract {
     private static void until(String what, BooleanSupplier holds) {
         long began = System.nanoTime();
         while (!holds.getAsBoolean()) {
-            assertTrue(System.nanoTime() - began < PATIENCE, () -> "not within 30 seconds: " + what);
+            assertTrue(System.nanoTime() - began < TIMEOUT_NANOS, () -> "not within 30 seconds: " + what);
             try {
                 Thread.sleep(5);
             } catch (InterruptedException e) {
@@ -111,7 +111,7 @@ public abstract class TransportContract {
     }
 
     /** Sends a frame until it arrives. Skips frames that were sent earlier. */
-    private static void deliver(Station from, Station to, Lane lane, byte[] frame) {
+    private static void deliver(FakeGateway from, FakeGateway to, Lane lane, byte[] frame) {
         until(lane + " delivers a frame of " + frame.length + " bytes", () -> {
             from.transport.send(to.transport.address(), lane, frame);
             byte @Nullable [] next = poll(to);
@@ -122,7 +122,7 @@ public abstract class TransportContract {
         });
     }
 
-    private static byte @Nullable [] poll(Station at) {
+    private static byte @Nullable [] poll(FakeGateway at) {
         try {
             return at.frames.poll(50, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
@@ -140,7 +140,7 @@ public abstract class TransportContract {
 
     @Test
     public void theAddressNamesThePortAndAPortThatIsTakenIsRefusedByName() throws IOException {
-        try (Station first = open()) {
+        try (FakeGateway first = open()) {
             String address = first.transport.address();
             assertTrue(address.matches("127\\.0\\.0\\.1:[1-9][0-9]*"), address);
             IOException refused = assertThrows(IOException.class, () -> open(address));
@@ -150,8 +150,8 @@ public abstract class TransportContract {
 
     @Test
     public void framesOfEveryLaneAndLengthArriveAsTheyWereSent() throws IOException {
-        try (Station from = open().start();
-                Station to = open().start()) {
+        try (FakeGateway from = open().start();
+                FakeGateway to = open().start()) {
             int number = 0;
             for (Lane lane : Lane.values()) {
                 // The last frame is longer than some lanes' limit, but an empty lane must accept it.
@@ -166,8 +166,8 @@ public abstract class TransportContract {
 
     @Test
     public void framesInPartsArriveAsOne() throws IOException {
-        try (Station from = open().start();
-                Station to = open().start()) {
+        try (FakeGateway from = open().start();
+                FakeGateway to = open().start()) {
             byte[] frame = frame(1, 2 * MIB + 10);
             ByteBuffer direct = ByteBuffer.allocateDirect(MIB);
             direct.put(frame, 5, MIB).flip();
@@ -181,14 +181,16 @@ public abstract class TransportContract {
                 return Arrays.equals(frame, poll(to));
             });
             assertEquals(
-                    frame.length, parts.stream().mapToInt(ByteBuffer::remaining).sum(), "the positions of the caller's buffers must not change");
+                    frame.length,
+                    parts.stream().mapToInt(ByteBuffer::remaining).sum(),
+                    "the positions of the caller's buffers must not change");
         }
     }
 
     @Test
     public void framesThatManyThreadsSendStayWhole() throws Exception {
-        try (Station from = open().start();
-                Station to = open().start()) {
+        try (FakeGateway from = open().start();
+                FakeGateway to = open().start()) {
             deliver(from, to, Lane.CONTROL, frame(0, 10));
             List<Thread> threads = new ArrayList<>();
             for (Lane lane : Lane.values()) {
@@ -219,7 +221,7 @@ public abstract class TransportContract {
     /** A peer that does not read neither blocks the sender nor makes it buffer without limit. */
     @Test
     public void whoTakesNothingHoldsNobodyUpAndTakesLittleMemory() throws IOException {
-        try (Station from = open().start();
+        try (FakeGateway from = open().start();
                 ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + silent.getLocalPort();
             List<WeakReference<byte[]>> sent = new ArrayList<>();
@@ -242,8 +244,8 @@ public abstract class TransportContract {
     /** A control frame overtakes queued snapshot frames. */
     @Test
     public void whatIsUrgentOvertakesASnapshot() throws IOException {
-        try (Station from = open().start();
-                Station to = open()) {
+        try (FakeGateway from = open().start();
+                FakeGateway to = open()) {
             // The peer does not read yet, so all but the first frames are queued.
             for (int i = 0; i < 15; i++) {
                 from.transport.send(to.transport.address(), Lane.SNAPSHOT, new byte[MIB]);
@@ -253,7 +255,7 @@ public abstract class TransportContract {
             int before = 0;
             byte @Nullable [] next = null;
             long began = System.nanoTime();
-            while ((next == null || next.length != 7) && System.nanoTime() - began < PATIENCE / 3) {
+            while ((next == null || next.length != 7) && System.nanoTime() - began < TIMEOUT_NANOS / 3) {
                 before += next == null ? 0 : 1;
                 next = poll(to);
             }
@@ -264,15 +266,15 @@ public abstract class TransportContract {
 
     @Test
     public void aPeerThatComesBackIsReachedAgain() throws IOException {
-        try (Station from = open().start()) {
-            Station to = open().start();
+        try (FakeGateway from = open().start()) {
+            FakeGateway to = open().start();
             String address = to.transport.address();
             deliver(from, to, Lane.CONTROL, frame(1, 10));
             to.close();
             for (int i = 0; i < 10; i++) {
                 from.transport.send(address, Lane.CONTROL, frame(2, 10));
             }
-            try (Station again = open(address).start()) {
+            try (FakeGateway again = open(address).start()) {
                 deliver(from, again, Lane.CONTROL, frame(3, 10));
             }
         }
@@ -281,8 +283,8 @@ public abstract class TransportContract {
     /** Sending to an unresolvable or malformed address throws no exception. */
     @Test
     public void anAddressThatLeadsNowhereIsNoErrorOfTheSenders() throws IOException {
-        try (Station from = open().start();
-                Station to = open().start()) {
+        try (FakeGateway from = open().start();
+                FakeGateway to = open().start()) {
             from.transport.send("no.such.host.invalid:1", Lane.CONTROL, new byte[1]);
             from.transport.send("nonsense", Lane.CONTROL, new byte[1]);
             deliver(from, to, Lane.CONTROL, frame(1, 10));
@@ -292,8 +294,8 @@ public abstract class TransportContract {
     /** Frames from peers are still delivered after {@code stopClients()}. */
     @Test
     public void peersAreHeardWhenClientsAreNotAnyMore() throws IOException {
-        try (Station from = open().start();
-                Station to = open().start()) {
+        try (FakeGateway from = open().start();
+                FakeGateway to = open().start()) {
             to.transport.stopClients();
             from.transport.stopClients();
             deliver(from, to, Lane.CONTROL, frame(1, 10));
@@ -302,7 +304,7 @@ public abstract class TransportContract {
 
     @Test
     public void closingFreesThePortAndMayBeRepeated() throws IOException {
-        Station first = open().start();
+        FakeGateway first = open().start();
         String address = first.transport.address();
         first.close();
         first.close();
@@ -313,7 +315,7 @@ public abstract class TransportContract {
     /** The commands that the transport provides have distinct names. */
     @Test
     public void itsOwnCommandsHaveNamesOfTheirOwn() throws IOException {
-        try (Station station = open()) {
+        try (FakeGateway station = open()) {
             List<String> names =
                     station.transport.commands().stream().map(CommandSpec::name).toList();
             assertEquals(names.size(), new HashSet<>(names).size(), () -> "duplicate names: " + names);
@@ -321,12 +323,12 @@ public abstract class TransportContract {
     }
 
     /** The body of a test that uses a connected client. */
-    private interface Visit {
-        void run(Station station, ProtocolClient client) throws IOException;
+    private interface ClientScenario {
+        void run(FakeGateway station, ProtocolClient client) throws IOException;
     }
 
-    private void visit(String what, Visit visit) throws IOException {
-        try (Station station = open().start()) {
+    private void withClient(String what, ClientScenario visit) throws IOException {
+        try (FakeGateway station = open().start()) {
             Optional<ProtocolClient> connected = client(station.transport.address());
             if (connected.isEmpty()) {
                 System.out.println(
@@ -336,7 +338,7 @@ public abstract class TransportContract {
             try (ProtocolClient client = connected.get()) {
                 visit.run(station, client);
             }
-            station.guests.forEach(guest -> assertEquals(List.of(), guest.wrongs));
+            station.sessions.forEach(guest -> assertEquals(List.of(), guest.violations));
         }
     }
 
@@ -356,37 +358,37 @@ public abstract class TransportContract {
 
     @Test
     public void commandsAndRepliesKeepTheirOrder() throws IOException {
-        visit("the order of commands", (station, client) -> {
+        withClient("the order of commands", (station, client) -> {
             for (int i = 0; i < 50; i++) {
                 client.send(commands(100 * i, 100));
                 expect(client, 100 * i, 100);
             }
-            assertEquals(5_000, station.guests.get(0).commands.size());
-            assertEquals("say word 0", station.guests.get(0).commands.get(0));
+            assertEquals(5_000, station.sessions.get(0).commands.size());
+            assertEquals("say word 0", station.sessions.get(0).commands.get(0));
         });
     }
 
     @Test
     public void aClientIsNotReadFromUntilTheEngineWantsMore() throws IOException {
-        visit("setReading", (station, client) -> {
+        withClient("setReading", (station, client) -> {
             client.send(commands(0, 1));
             expect(client, 0, 1);
-            Station.Guest guest = station.guests.get(0);
-            guest.full = true;
+            FakeGateway.RecordingSession guest = station.sessions.get(0);
+            guest.pausesReading = true;
             client.send(commands(1, 1));
             expect(client, 1, 1);
             client.send(commands(2, 1));
             assertFalse(
-                    comes(() -> guest.commands.size() > 2),
+                    happensSoon(() -> guest.commands.size() > 2),
                     "a command was read although the engine had paused reading");
-            guest.full = false;
+            guest.pausesReading = false;
             guest.connection.setReading(true);
             expect(client, 2, 1);
         });
     }
 
     /** Waits briefly, and returns whether a forbidden condition has become true. */
-    private static boolean comes(BooleanSupplier happened) {
+    private static boolean happensSoon(BooleanSupplier happened) {
         long began = System.nanoTime();
         while (!happened.getAsBoolean() && System.nanoTime() - began < TimeUnit.MILLISECONDS.toNanos(200)) {
             Thread.onSpinWait();
@@ -396,21 +398,21 @@ public abstract class TransportContract {
 
     @Test
     public void theEngineIsToldOnceThatAClientIsGone() throws IOException {
-        visit("the end of a client", (station, client) -> {
+        withClient("the end of a client", (station, client) -> {
             client.send(commands(0, 1));
             expect(client, 0, 1);
-            Station.Guest guest = station.guests.get(0);
+            FakeGateway.RecordingSession guest = station.sessions.get(0);
             assertEquals(0, guest.closed.get());
             client.close();
             until("the engine is notified that the client has disconnected", () -> guest.closed.get() > 0);
-            assertFalse(comes(() -> guest.closed.get() > 1), "the engine was notified twice");
+            assertFalse(happensSoon(() -> guest.closed.get() > 1), "the engine was notified twice");
         });
     }
 
     /** No client command is read after {@code stopClients()}. */
     @Test
     public void whoStopsClientsReadsNoMoreOfTheirCommands() throws IOException {
-        visit("stopClients", (station, client) -> {
+        withClient("stopClients", (station, client) -> {
             client.send(commands(0, 1));
             expect(client, 0, 1);
             station.transport.stopClients();
@@ -419,34 +421,36 @@ public abstract class TransportContract {
             } catch (IOException e) {
                 return; // the connection is closed already
             }
-            assertFalse(comes(() -> station.guests.get(0).commands.size() > 1), "a command was read after the stop");
+            assertFalse(
+                    happensSoon(() -> station.sessions.get(0).commands.size() > 1),
+                    "a command was read after the stop");
         });
     }
 
     /** The body of a test that uses a client whose connection was taken over. */
-    private interface TakeOver {
-        void run(Station station, Echo echo, Socket socket) throws IOException;
+    private interface TakeoverScenario {
+        void run(FakeGateway station, EchoHandler echo, Socket socket) throws IOException;
     }
 
-    private void takeOver(String what, TakeOver test) throws IOException {
-        visit(what, (station, client) -> {
+    private void takeOver(String what, TakeoverScenario test) throws IOException {
+        withClient(what, (station, client) -> {
             Optional<Socket> socket = client.socket();
             if (socket.isEmpty()) {
                 System.out.println("SKIPPED " + provider().name() + " " + what + ": its client has no socket()");
                 return;
             }
             List<Command> commands = new ArrayList<>(commands(0, 100));
-            commands.add(Command.of(Station.Guest.LEAVE));
+            commands.add(Command.of(FakeGateway.RecordingSession.LEAVE));
             client.send(commands);
             socket.get().getOutputStream().write(TYPED_AHEAD);
             expect(client, 0, 100);
-            Station.Guest guest = station.guests.get(0);
-            Echo echo = guest.successor.join();
+            FakeGateway.RecordingSession guest = station.sessions.get(0);
+            EchoHandler echo = guest.successor.join();
             if (echo == null) {
                 System.out.println("SKIPPED " + provider().name() + " " + what + ": its takeOver() returns false");
                 return;
             }
-            assertEquals(Echo.GREETING, read(socket.get(), Echo.GREETING.length()));
+            assertEquals(EchoHandler.GREETING, read(socket.get(), EchoHandler.GREETING.length()));
             assertEquals(new String(TYPED_AHEAD, US_ASCII), read(socket.get(), TYPED_AHEAD.length));
             test.run(station, echo, socket.get());
             assertEquals(100, guest.commands.size(), "the session has received more than its commands");
@@ -468,8 +472,8 @@ public abstract class TransportContract {
             until("the handler is notified of the close", () -> echo.closed.get() > 0);
             until(
                     "the client of the node is closed",
-                    () -> station.agents.get(0).closed.get() > 0);
-            assertFalse(comes(() -> echo.closed.get() > 1), "the handler was notified twice");
+                    () -> station.nodeClients.get(0).closed.get() > 0);
+            assertFalse(happensSoon(() -> echo.closed.get() > 1), "the handler was notified twice");
         });
     }
 
@@ -481,7 +485,7 @@ public abstract class TransportContract {
             int length = 32 * MIB; // more than the operating system buffers for a client
             echo.connection.write(ByteBuffer.allocate(length));
             assertFalse(echo.connection.isWritable());
-            assertFalse(comes(() -> echo.writable.get() > 0), "nothing was read yet");
+            assertFalse(happensSoon(() -> echo.writable.get() > 0), "nothing was read yet");
             read(socket, length);
             until("the handler is notified that the connection is writable", () -> echo.writable.get() > 0);
             assertTrue(echo.connection.isWritable());

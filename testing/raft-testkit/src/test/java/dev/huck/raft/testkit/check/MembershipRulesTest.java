@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.check.CommittedLog;
-import dev.huck.raft.core.check.CoreView;
-import dev.huck.raft.core.check.MembershipRules;
-import dev.huck.raft.core.cluster.Configuration;
-import dev.huck.raft.core.cluster.Member;
-import dev.huck.raft.core.cluster.Member.Part;
-import dev.huck.raft.core.cluster.Member.Versions;
-import dev.huck.raft.core.entry.Entries;
+import dev.huck.raft.core.consensus.invariant.CommittedLog;
+import dev.huck.raft.core.consensus.invariant.ConsensusView;
+import dev.huck.raft.core.consensus.invariant.MembershipChangeCheck;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
+import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,13 +22,13 @@ class MembershipRulesTest {
     private final List<String> found = new ArrayList<>();
     private final CommittedLog committed = new CommittedLog();
     private long durable = 100;
-    private final MembershipRules rules = new MembershipRules((invariant, message) -> found.add(invariant));
-    private final CaughtUpVoters caughtUp =
-            new CaughtUpVoters((invariant, message) -> found.add(invariant), committed, store -> durable, 1_000);
+    private final MembershipChangeCheck rules = new MembershipChangeCheck((invariant, message) -> found.add(invariant));
+    private final VoterCatchUpCheck caughtUp =
+            new VoterCatchUpCheck((invariant, message) -> found.add(invariant), committed, store -> durable, 1_000);
 
     /** A fake core whose log entries have the current term, except for those before a given index. */
-    private record Core(Role role, long term, long own, long commitIndex, Configuration configuration)
-            implements CoreView {
+    private record FakeCore(Role role, long term, long own, long commitIndex, Configuration configuration)
+            implements ConsensusView {
         @Override
         public long storeId() {
             return 1;
@@ -60,12 +60,12 @@ class MembershipRulesTest {
         }
     }
 
-    private static Configuration configuration(long index, Part first, Part second) {
+    private static Configuration configuration(long index, VotingStatus first, VotingStatus second) {
         return new Configuration(
                 index,
                 List.of(
-                        new Member(1, "n1", "h:1", first, Versions.CURRENT),
-                        new Member(2, "n2", "h:2", second, Versions.CURRENT)),
+                        new Member(1, "n1", "h:1", first, SupportedVersions.CURRENT),
+                        new Member(2, "n2", "h:2", second, SupportedVersions.CURRENT)),
                 Configuration.Settings.DEFAULT);
     }
 
@@ -75,76 +75,81 @@ class MembershipRulesTest {
     }
 
     @Test
-    void aLeaderThatIsRemovedAndStaysIsSeen() {
-        Configuration joint = configuration(10, Part.OUTGOING, Part.VOTER);
+    void removedLeaderThatKeepsLeadingIsDetected() {
+        Configuration joint = configuration(10, VotingStatus.OUTGOING, VotingStatus.VOTER);
         Configuration without = joint.afterJoint().at(11);
-        rules.observe(new Core(Role.LEADER, 3, 5, 10, joint), joint);
-        rules.observe(new Core(Role.LEADER, 3, 5, 10, without), without);
-        rules.observe(new Core(Role.FOLLOWER, 3, 5, 11, without), without);
+        rules.observe(new FakeCore(Role.LEADER, 3, 5, 10, joint), joint);
+        rules.observe(new FakeCore(Role.LEADER, 3, 5, 10, without), without);
+        rules.observe(new FakeCore(Role.FOLLOWER, 3, 5, 11, without), without);
         expect();
-        rules.observe(new Core(Role.LEADER, 3, 5, 11, without), without);
+        rules.observe(new FakeCore(Role.LEADER, 3, 5, 11, without), without);
         expect("a removed leader goes");
-        Configuration demoted = configuration(12, Part.LEARNER, Part.VOTER);
-        rules.observe(new Core(Role.LEADER, 3, 5, 12, demoted), demoted);
+        Configuration demoted = configuration(12, VotingStatus.LEARNER, VotingStatus.VOTER);
+        rules.observe(new FakeCore(Role.LEADER, 3, 5, 12, demoted), demoted);
         expect("a removed leader goes");
     }
 
     @Test
-    void aChangeBeforeAnEntryOfTheOwnTermIsSeen() {
-        Configuration before = configuration(4, Part.VOTER, Part.VOTER);
-        Configuration after = configuration(10, Part.VOTER, Part.OUTGOING);
-        rules.observe(new Core(Role.LEADER, 3, 9, 9, after), before);
-        rules.observe(new Core(Role.FOLLOWER, 3, 9, 8, after), before);
-        rules.observe(new Core(Role.LEADER, 3, 11, 8, after), before); // The leader has inherited this configuration from an earlier term.
+    void membershipChangeBeforeCommitInLeadersTermIsDetected() {
+        Configuration before = configuration(4, VotingStatus.VOTER, VotingStatus.VOTER);
+        Configuration after = configuration(10, VotingStatus.VOTER, VotingStatus.OUTGOING);
+        rules.observe(new FakeCore(Role.LEADER, 3, 9, 9, after), before);
+        rules.observe(new FakeCore(Role.FOLLOWER, 3, 9, 8, after), before);
+        rules.observe(
+                new FakeCore(Role.LEADER, 3, 11, 8, after),
+                before); // The leader has inherited this configuration from an earlier term.
         expect();
-        rules.observe(new Core(Role.LEADER, 3, 9, 8, after), before);
+        rules.observe(new FakeCore(Role.LEADER, 3, 9, 8, after), before);
         expect("no change before an own entry");
     }
 
     @Test
-    void aSecondChangeBeforeTheFirstIsCommittedIsSeen() {
-        Configuration before = configuration(9, Part.VOTER, Part.JOINING);
-        Configuration after = configuration(10, Part.VOTER, Part.LEARNER);
-        rules.observe(new Core(Role.LEADER, 3, 5, 9, after), before);
+    void secondMembershipChangeBeforeFirstIsCommittedIsDetected() {
+        Configuration before = configuration(9, VotingStatus.VOTER, VotingStatus.JOINING);
+        Configuration after = configuration(10, VotingStatus.VOTER, VotingStatus.LEARNER);
+        rules.observe(new FakeCore(Role.LEADER, 3, 5, 9, after), before);
         expect();
-        rules.observe(new Core(Role.LEADER, 3, 5, 8, after), before);
+        rules.observe(new FakeCore(Role.LEADER, 3, 5, 8, after), before);
         expect("one change at a time");
     }
 
     @Test
-    void aVoterThatLacksWhatWasCommittedLongAgoIsSeen() {
-        Configuration before = configuration(5, Part.VOTER, Part.JOINING);
-        Configuration after = configuration(10, Part.VOTER, Part.INCOMING);
+    void promotedVoterLackingLongCommittedEntriesIsDetected() {
+        Configuration before = configuration(5, VotingStatus.VOTER, VotingStatus.JOINING);
+        Configuration after = configuration(10, VotingStatus.VOTER, VotingStatus.INCOMING);
         for (int i = 0; i < 8; i++) {
             committed.add(3, 3);
         }
-        caughtUp.observe(0, new Core(Role.LEADER, 3, 1, 8, before), before);
+        caughtUp.observe(0, new FakeCore(Role.LEADER, 3, 1, 8, before), before);
         durable = 7;
-        caughtUp.observe(999, new Core(Role.LEADER, 3, 1, 8, after), before);
+        caughtUp.observe(999, new FakeCore(Role.LEADER, 3, 1, 8, after), before);
         expect();
         committed.add(3, 3);
-        caughtUp.observe(1_500, new Core(Role.LEADER, 3, 1, 9, before), before);
+        caughtUp.observe(1_500, new FakeCore(Role.LEADER, 3, 1, 9, before), before);
         durable = 8;
-        caughtUp.observe(2_000, new Core(Role.LEADER, 3, 1, 9, after), before);
+        caughtUp.observe(2_000, new FakeCore(Role.LEADER, 3, 1, 9, after), before);
         expect();
         durable = 7;
-        caughtUp.observe(2_000, new Core(Role.LEADER, 3, 1, 9, after), before);
+        caughtUp.observe(2_000, new FakeCore(Role.LEADER, 3, 1, 9, after), before);
         expect("voters have caught up");
-        caughtUp.observe(2_000, new Core(Role.LEADER, 3, 1, 9, after), after);
+        caughtUp.observe(2_000, new FakeCore(Role.LEADER, 3, 1, 9, after), after);
         expect();
     }
 
     @Test
-    void aConfigurationWhoseEntryIsGoneIsSeen() {
-        ConfigurationSafety check = new ConfigurationSafety((invariant, message) -> found.add(invariant), committed);
-        Configuration gone = configuration(10, Part.VOTER, Part.VOTER);
-        check.appended(new LogEntry(10, 2, Entries.configuration(0, gone)));
-        check.appended(new LogEntry(10, 3, Entries.noop(0)));
-        check.observeHeld(new Core(Role.FOLLOWER, 3, 11, 9, gone)); // The configuration entry has term 2, so the log still holds it.
+    void activeConfigurationWhoseEntryWasTruncatedIsDetected() {
+        ConfigurationSafetyCheck check =
+                new ConfigurationSafetyCheck((invariant, message) -> found.add(invariant), committed);
+        Configuration gone = configuration(10, VotingStatus.VOTER, VotingStatus.VOTER);
+        check.appended(new LogEntry(10, 2, LogEntryCodec.configuration(0, gone)));
+        check.appended(new LogEntry(10, 3, LogEntryCodec.noop(0)));
+        check.checkActiveIsInLog(new FakeCore(
+                Role.FOLLOWER, 3, 11, 9, gone)); // The configuration entry has term 2, so the log still holds it.
         expect();
-        check.observeHeld(new Core(Role.FOLLOWER, 3, 10, 9, gone));
+        check.checkActiveIsInLog(new FakeCore(Role.FOLLOWER, 3, 10, 9, gone));
         expect("configuration safety");
-        check.observeHeld(new Core(Role.FOLLOWER, 3, 200, 9, configuration(101, Part.VOTER, Part.VOTER)));
+        check.checkActiveIsInLog(
+                new FakeCore(Role.FOLLOWER, 3, 200, 9, configuration(101, VotingStatus.VOTER, VotingStatus.VOTER)));
         expect("configuration safety");
     }
 }

@@ -21,7 +21,7 @@ class HuckSimTest {
     @TempDir
     private Path folder;
 
-    private record Run(int code, List<String> lines) {
+    private record CliResult(int code, List<String> lines) {
         String last() {
             return lines.get(lines.size() - 1);
         }
@@ -31,18 +31,19 @@ class HuckSimTest {
         }
     }
 
-    private static Run run(String... arguments) {
+    private static CliResult run(String... arguments) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         CommandLine line = HuckSim.commandLine(out);
         line.setErr(new PrintWriter(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8));
         int code = line.execute(arguments);
-        return new Run(code, bytes.toString(StandardCharsets.UTF_8).lines().toList());
+        return new CliResult(
+                code, bytes.toString(StandardCharsets.UTF_8).lines().toList());
     }
 
     @Test
-    void theLastLineSaysWhatWasRunAndFound() {
-        Run run = run("--seeds", "2", "--from", "5");
+    void lastOutputLineSummarisesSeedsAndViolations() {
+        CliResult run = run("--seeds", "2", "--from", "5");
         assertEquals(0, run.code);
         assertTrue(
                 run.last().matches("seeds=2 from=5 violations=0 events=\\d+ seconds=\\d+\\.\\d hash=[0-9a-f]{16}"),
@@ -51,7 +52,7 @@ class HuckSimTest {
 
     @Test
     @Tag("ci")
-    void theHashIsTheSameHoweverManyThreadsRun() {
+    void hashDoesNotDependOnNumberOfThreads() {
         String alone = run("--seeds", "4", "--threads", "1").hash();
         assertEquals(alone, run("--seeds", "4", "--threads", "3").hash());
         assertNotEquals(
@@ -59,18 +60,18 @@ class HuckSimTest {
     }
 
     @Test
-    void aTraceTellsTheRunThatHasTheSameHash() {
-        Run traced = run("--seed", "3", "--trace");
+    void tracedRunHasSameHashAsUntracedRun() {
+        CliResult traced = run("--seed", "3", "--trace");
         assertTrue(traced.lines.size() > 100, "a transcript of " + traced.lines.size() + " lines");
         assertEquals(run("--seed", "3").hash(), traced.hash());
     }
 
     @Test
-    void freshSeedsAreOthersEachTimeAndAreWrittenDown() throws IOException {
+    void freshSeedsDifferEachTimeAndAreRecordedInLedger() throws IOException {
         String ledger = folder.resolve("ledger.txt").toString();
         // The test does not require these seeds to pass, because different seeds are run each time.
-        Run first = run("--fresh", "2", "--ledger", ledger);
-        Run second = run("--fresh", "1", "--ledger", ledger);
+        CliResult first = run("--fresh", "2", "--ledger", ledger);
+        CliResult second = run("--fresh", "1", "--ledger", ledger);
         assertTrue(first.last().matches("seeds=2 from=\\d+000000 .*"), first.last());
         assertNotEquals(first.last().split(" ")[1], second.last().split(" ")[1]);
         List<String> noted = Files.readAllLines(Path.of(ledger));
@@ -80,22 +81,22 @@ class HuckSimTest {
     }
 
     @Test
-    void whenTheTimeIsUpNoMoreSeedsAreBegun() {
-        Run run = run("--seeds", "100000", "--for", "0.5s");
+    void noMoreSeedsAreStartedAfterTimeLimit() {
+        CliResult run = run("--seeds", "100000", "--for", "0.5s");
         long count = Long.parseLong(run.last().replaceAll("seeds=(\\d+) .*", "$1"));
         assertTrue(count < 100_000, run.last());
         assertEquals(run("--seeds", Long.toString(count)).hash(), run.hash());
     }
 
     @Test
-    void whatFreshSeedsCanNotDoIsWrongUsage() {
+    void invalidFreshAndTimeOptionsAreUsageErrors() {
         assertEquals(2, run("--fresh", "2", "--from", "7").code);
         assertEquals(2, run("--fresh", "0").code);
         assertEquals(2, run("--seeds", "2", "--for", "soon").code);
     }
 
     @Test
-    void anUnknownOptionIsWrongUsage() {
+    void unknownOptionIsUsageError() {
         assertEquals(2, run("--sedes", "2").code);
     }
 }

@@ -15,7 +15,7 @@ class LinearizabilityTest {
     private static final long NEVER = Long.MAX_VALUE;
 
     /** The model of a register: a positive input writes that value, and the input 0 reads the register. */
-    private static final class Register implements Model<Integer, Integer, Integer> {
+    private static final class RegisterModel implements Model<Integer, Integer, Integer> {
         @Override
         public Integer initial() {
             return 0;
@@ -31,7 +31,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void readOfAnOverwrittenValueAfterTheOverwriteReturnedIsRefused() {
+    void readOfOverwrittenValueIsNotLinearizable() {
         assertEquals(Verdict.NOT_LINEARIZABLE, check(write(1, 0, 1), write(2, 2, 3), read(1, 4, 5)));
     }
 
@@ -42,7 +42,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void twoReadsDuringAWriteMayNotSeeItAndThenNotSeeIt() {
+    void readOfOldValueAfterReadOfNewValueIsNotLinearizable() {
         assertEquals(Verdict.NOT_LINEARIZABLE, check(write(1, 0, 10), read(1, 1, 2), read(0, 3, 4)));
     }
 
@@ -64,39 +64,40 @@ class LinearizabilityTest {
     }
 
     @Test
-    void operationsThatTouchAtOneMomentOverlap() {
+    void operationsThatEndAndStartAtSameTimeCountAsOverlapping() {
         assertEquals(Verdict.LINEARIZABLE, check(write(1, 0, 5), read(0, 5, 6)));
     }
 
     @Test
-    void searchThatTakesTooLongIsGivenUp() {
+    void searchBeyondStepLimitIsUndecided() {
         List<Operation<Integer, Integer>> history = new ArrayList<>();
         for (int i = 1; i <= 12; i++) {
             history.add(write(i, 0, 100));
         }
         history.add(read(99, 101, 102));
-        assertEquals(Verdict.UNDECIDED, Linearizability.check(history, new Register(), 1_000));
+        assertEquals(Verdict.UNDECIDED, Linearizability.check(history, new RegisterModel(), 1_000));
     }
 
     @Test
-    void orderInWhichEveryAnswerFitsIsAProof() {
-        assertTrue(Linearizability.isProvenBy(List.of(write(1, 0, 4), read(1, 1, 2), write(2, 3, 9)), new Register()));
+    void orderConsistentWithAllRepliesProvesLinearizability() {
+        assertTrue(Linearizability.isProvenBy(
+                List.of(write(1, 0, 4), read(1, 1, 2), write(2, 3, 9)), new RegisterModel()));
     }
 
     @Test
-    void orderThatContradictsAnAnswerOrTimeIsNone() {
-        assertFalse(Linearizability.isProvenBy(List.of(write(1, 0, 4), read(2, 1, 2)), new Register()));
-        assertFalse(Linearizability.isProvenBy(List.of(write(1, 5, 6), read(1, 1, 2)), new Register()));
+    void orderThatContradictsReplyOrRealTimeIsNoProof() {
+        assertFalse(Linearizability.isProvenBy(List.of(write(1, 0, 4), read(2, 1, 2)), new RegisterModel()));
+        assertFalse(Linearizability.isProvenBy(List.of(write(1, 5, 6), read(1, 1, 2)), new RegisterModel()));
     }
 
     @Test
-    void agreesWithTryingEveryOrder() {
+    void checkerAgreesWithBruteForceOverAllOrders() {
         SplittableRandom random = new SplittableRandom(7);
         int linearizable = 0;
         int rounds = 10_000;
         for (int round = 0; round < rounds; round++) {
             List<Operation<Integer, Integer>> history = randomHistory(random);
-            Verdict verdict = Linearizability.check(history, new Register(), Long.MAX_VALUE);
+            Verdict verdict = Linearizability.check(history, new RegisterModel(), Long.MAX_VALUE);
             boolean expected = someOrderFits(history, new boolean[history.size()], 0);
             assertEquals(expected ? Verdict.LINEARIZABLE : Verdict.NOT_LINEARIZABLE, verdict, history::toString);
             linearizable += expected ? 1 : 0;
@@ -133,7 +134,7 @@ class LinearizabilityTest {
             if (taken[i] || someReturnedBefore(history, taken, next.called())) {
                 continue;
             }
-            Integer after = new Register().step(state, next.input(), next.output());
+            Integer after = new RegisterModel().step(state, next.input(), next.output());
             if (after != null) {
                 taken[i] = true;
                 boolean fits = someOrderFits(history, taken, after);
@@ -158,7 +159,7 @@ class LinearizabilityTest {
     @SafeVarargs
     @SuppressWarnings("varargs") // the list is only read
     private static Verdict check(Operation<Integer, Integer>... history) {
-        return Linearizability.check(List.of(history), new Register(), Long.MAX_VALUE);
+        return Linearizability.check(List.of(history), new RegisterModel(), Long.MAX_VALUE);
     }
 
     private static Operation<Integer, Integer> write(int value, long called, long returned) {

@@ -29,35 +29,35 @@ class ListAppendTest {
     }
 
     @Test
-    void whatHappensOneAfterTheOtherIsFine() {
+    void sequentialHistoryIsAccepted() {
         assertNull(ListAppend.check(
                 List.of(append("a", "1", 0, 1), append("a", "2", 2, 3), read("a", 4, 5, "1", "2"), read("b", 6, 7)),
                 true));
     }
 
     @Test
-    void acknowledgedElementThatALaterReadLacksIsFound() {
+    void acknowledgedElementMissingFromLaterReadIsDetected() {
         refused("dependency cycle", append("a", "1", 0, 1), append("a", "2", 2, 3), read("a", 4, 5, "1"));
     }
 
     @Test
-    void elementWithoutAnAnswerMayBeMissing() {
+    void elementOfUnansweredAppendMayBeMissing() {
         assertNull(ListAppend.check(
                 List.of(append("a", "1", 0, 1), append("a", "2", 2, NEVER), read("a", 4, 5, "1")), true));
     }
 
     @Test
-    void repeatedElementIsFound() {
+    void duplicatedElementIsDetected() {
         refused("twice", append("a", "1", 0, 1), read("a", 2, 3, "1", "1"));
     }
 
     @Test
-    void inventedElementIsFound() {
+    void elementThatWasNeverAppendedIsDetected() {
         refused("never appended", append("a", "1", 0, 1), read("a", 2, 3, "1", "7"));
     }
 
     @Test
-    void readersThatSeeDifferentOrdersAreFound() {
+    void readersThatSeeDifferentOrdersAreDetected() {
         refused(
                 "incompatible orders",
                 append("a", "1", 0, 9),
@@ -67,12 +67,12 @@ class ListAppendTest {
     }
 
     @Test
-    void elementsInTheWrongOrderOfTimeAreFound() {
+    void elementOrderThatContradictsRealTimeIsDetected() {
         refused("dependency cycle", append("a", "1", 0, 1), append("a", "2", 2, 3), read("a", 4, 5, "2", "1"));
     }
 
     @Test
-    void readThatJumpsBackIsFoundOnlyWhereTimeCounts() {
+    void readThatGoesBackInTimeIsDetectedOnlyInRealTimeMode() {
         Step[] history = {
             append("a", "1", 0, 1), append("a", "2", 2, 20), read("a", 4, 5, "1", "2"), read("a", 6, 7, "1")
         };
@@ -81,7 +81,7 @@ class ListAppendTest {
     }
 
     @Test
-    void circleOverTwoListsIsFound() {
+    void dependencyCycleAcrossTwoListsIsDetected() {
         // The first two reads show that the append to a came first, and the last two that the append to b came first.
         refused(
                 "dependency cycle",
@@ -95,7 +95,7 @@ class ListAppendTest {
 
     /** For a single list, the general linearizability search must reach the same verdict. */
     @Test
-    void agreesWithTheSearchOnSmallHistories() {
+    void checkerAgreesWithLinearizabilitySearchOnSmallHistories() {
         SplittableRandom random = new SplittableRandom(11);
         int wrong = 0;
         for (int round = 0; round < 4_000; round++) {
@@ -113,7 +113,7 @@ class ListAppendTest {
                 operations.add(new Operation<>(called, returned, step, step.seen()));
             }
             boolean fits = ListAppend.check(history, true) == null;
-            Verdict verdict = Linearizability.check(operations, new Lists(), 1_000_000);
+            Verdict verdict = Linearizability.check(operations, new ListModel(), 1_000_000);
             assertEquals(verdict == Verdict.LINEARIZABLE, fits, history::toString);
             wrong += fits ? 0 : 1;
         }
@@ -130,7 +130,7 @@ class ListAppendTest {
         };
     }
 
-    private static final class Lists implements Model<List<String>, Step, List<String>> {
+    private static final class ListModel implements Model<List<String>, Step, List<String>> {
         @Override
         public List<String> initial() {
             return List.of();

@@ -5,7 +5,7 @@ import dev.huck.raft.api.spi.LogDirectory;
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
 import dev.huck.raft.api.spi.LogStore;
-import dev.huck.raft.core.memory.MemoryLogStore;
+import dev.huck.raft.core.platform.memory.MemoryLogStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A simple log store into which one typical bug can be planted, to test that the contract suite finds each bug.
  *
- * <p>The log is kept in memory and in one file: the base and the entries after it, each as a {@link FileRecord}.
+ * <p>The log is kept in memory and in one file: the base and the entries after it, each as a {@link FileLogRecord}.
  * Entries are appended; every other change writes a new file, which atomically replaces the old file. A
- * {@link FileMark} records how much of the file was synced, so that damage can be distinguished from a torn write at
+ * {@link SyncedLengthMarker} records how much of the file was synced, so that damage can be distinguished from a torn write at
  * the end.
  */
 final class FileLogStore implements LogStore {
@@ -33,7 +33,7 @@ final class FileLogStore implements LogStore {
     private final Path directory;
     private final LogDirectory lock;
     private final DiskSteps disk;
-    private final @Nullable StoreBug bug;
+    private final @Nullable PlantedStoreBug bug;
     private final MemoryLogStore memory = new MemoryLogStore();
 
     private RandomAccessFile file;
@@ -41,7 +41,8 @@ final class FileLogStore implements LogStore {
     private long end; // the end offset of the written records
     private long lastWritten;
     private boolean synced;
-    private boolean named; // whether the file's name is durable; a killed process may have renamed it without a sync
+    private boolean
+            isNameDurable; // whether the file's name is durable; a killed process may have renamed it without a sync
     private long highestTerm;
     private volatile @Nullable IOException failure;
     /** The lock that a store with the bug {@code READS_HOLD_A_LOCK} holds while it reads. */
@@ -52,14 +53,14 @@ final class FileLogStore implements LogStore {
      *
      * @param bug the planted bug; null for none
      */
-    FileLogStore(Path directory, DiskSteps disk, @Nullable StoreBug bug) throws IOException {
+    FileLogStore(Path directory, DiskSteps disk, @Nullable PlantedStoreBug bug) throws IOException {
         this.directory = LogDirectory.make(directory);
         this.disk = disk;
         this.bug = bug;
         this.lock = LogDirectory.lock(this.directory);
         boolean opened = false;
         try {
-            FileMark mark = FileMark.read(this.directory.resolve(MARK));
+            SyncedLengthMarker mark = SyncedLengthMarker.read(this.directory.resolve(MARK));
             if (!Files.exists(path()) && mark.length() == 0) {
                 replace(LogPosition.START, List.of());
             }
@@ -72,7 +73,7 @@ final class FileLogStore implements LogStore {
         }
     }
 
-    private boolean has(StoreBug planted) {
+    private boolean has(PlantedStoreBug planted) {
         return bug == planted;
     }
 
@@ -80,30 +81,30 @@ final class FileLogStore implements LogStore {
         return directory.resolve(FILE);
     }
 
-    private void load(FileMark mark) throws IOException {
+    private void load(SyncedLengthMarker mark) throws IOException {
         byte[] bytes = Files.exists(path()) ? Files.readAllBytes(path()) : new byte[0];
-        FileRecord first = FileRecord.read(bytes, 0, bug);
-        if (first == null || first.kind() != FileRecord.BASE) {
+        FileLogRecord first = FileLogRecord.read(bytes, 0, bug);
+        if (first == null || first.kind() != FileLogRecord.BASE) {
             throw new CorruptLogException(path() + ", offset 0: the record of the base is damaged or missing", 0);
         }
         memory.reset(new LogPosition(first.index(), first.term()));
         generation = first.generation();
         long wasSynced = Math.max(first.firstLength(), mark.generation() == generation ? mark.length() : 0);
         end = first.bytes();
-        FileRecord record = FileRecord.read(bytes, end, bug);
-        while (record != null && record.kind() == FileRecord.ENTRY) {
+        FileLogRecord record = FileLogRecord.read(bytes, end, bug);
+        while (record != null && record.kind() == FileLogRecord.ENTRY) {
             memory.append(List.of(new LogEntry(record.index(), record.term(), record.payload())));
             end += record.bytes();
-            record = FileRecord.read(bytes, end, bug);
+            record = FileLogRecord.read(bytes, end, bug);
         }
-        if (end < wasSynced && !has(StoreBug.DAMAGE_TAKEN_FOR_A_TORN_END)) {
+        if (end < wasSynced && !has(PlantedStoreBug.DAMAGE_TAKEN_FOR_A_TORN_END)) {
             long index = last().index() + 1;
             throw new CorruptLogException(
                     path() + ", offset " + end + ": entry " + index + " is damaged or missing", index);
         }
         lastWritten = last().index();
         file = new RandomAccessFile(path().toFile(), "rw");
-        if (has(StoreBug.TORN_END_STAYS)) {
+        if (has(PlantedStoreBug.TORN_END_STAYS)) {
             end = bytes.length;
         } else if (end < bytes.length) {
             disk.beforeChange();
@@ -121,17 +122,19 @@ final class FileLogStore implements LogStore {
     @Override
     public LogPosition last() {
         highestTerm = Math.max(highestTerm, memory.last().term());
-        return has(StoreBug.LAST_TERM_STAYS) ? new LogPosition(memory.last().index(), highestTerm) : memory.last();
+        return has(PlantedStoreBug.LAST_TERM_STAYS)
+                ? new LogPosition(memory.last().index(), highestTerm)
+                : memory.last();
     }
 
     /** The disk operations of one change to the log. */
-    private interface Change {
+    private interface DiskChange {
         void make() throws IOException;
     }
 
-    private void change(Change change) throws IOException {
+    private void change(DiskChange change) throws IOException {
         IOException first = failure;
-        if (first != null && !has(StoreBug.FAILED_SYNC_IS_RETRIED)) {
+        if (first != null && !has(PlantedStoreBug.FAILED_SYNC_IS_RETRIED)) {
             throw new IOException("the log has failed before: " + first.getMessage(), first);
         }
         reading.acquireUninterruptibly();
@@ -150,7 +153,7 @@ final class FileLogStore implements LogStore {
         last().checkFollowedBy(entries);
         change(() -> {
             synced = false;
-            if (!has(StoreBug.WRITTEN_WITH_THE_NEXT_SYNC)) {
+            if (!has(PlantedStoreBug.WRITTEN_WITH_THE_NEXT_SYNC)) {
                 write(encode(entries, end));
                 lastWritten += entries.size();
             }
@@ -161,8 +164,8 @@ final class FileLogStore implements LogStore {
     private byte[] encode(List<LogEntry> entries, long offset) {
         ByteArrayOutputStream records = new ByteArrayOutputStream();
         for (LogEntry entry : entries) {
-            long place = has(StoreBug.RECORD_OF_ANOTHER_PLACE_IS_TAKEN) ? 0 : offset + records.size();
-            records.writeBytes(FileRecord.of(entry).encode(place));
+            long place = has(PlantedStoreBug.RECORD_OF_ANOTHER_PLACE_IS_TAKEN) ? 0 : offset + records.size();
+            records.writeBytes(FileLogRecord.of(entry).encode(place));
         }
         return records.toByteArray();
     }
@@ -183,9 +186,9 @@ final class FileLogStore implements LogStore {
         if (from <= last().index()) {
             change(() -> {
                 List<LogEntry> all = entriesFrom(base().index() + 1);
-                int kept = (int) (from - base().index() - 1) + (has(StoreBug.TRUNCATION_IS_OFF_BY_ONE) ? 1 : 0);
+                int kept = (int) (from - base().index() - 1) + (has(PlantedStoreBug.TRUNCATION_IS_OFF_BY_ONE) ? 1 : 0);
                 memory.truncateSuffix(from);
-                if (!has(StoreBug.TRUNCATED_COMES_BACK)) {
+                if (!has(PlantedStoreBug.TRUNCATED_COMES_BACK)) {
                     replace(base(), all.subList(0, kept));
                 }
             });
@@ -200,7 +203,7 @@ final class FileLogStore implements LogStore {
         if (through > base().index()) {
             change(() -> {
                 memory.truncatePrefix(through);
-                boolean lost = has(StoreBug.BASE_IS_LOST) && base().equals(last());
+                boolean lost = has(PlantedStoreBug.BASE_IS_LOST) && base().equals(last());
                 replace(lost ? LogPosition.START : base(), entriesFrom(through + 1));
             });
         }
@@ -222,7 +225,7 @@ final class FileLogStore implements LogStore {
 
     /** Writes a new file, syncs it, and renames it over the old file. */
     private void replace(LogPosition base, List<LogEntry> entries) throws IOException {
-        Path written = has(StoreBug.COMPACTION_IN_PLACE) ? path() : directory.resolve(FILE + ".new");
+        Path written = has(PlantedStoreBug.COMPACTION_IN_PLACE) ? path() : directory.resolve(FILE + ".new");
         if (file != null) {
             file.close();
         }
@@ -230,11 +233,11 @@ final class FileLogStore implements LogStore {
         file.setLength(0);
         end = 0;
         generation++;
-        byte[] records = encode(entries, FileRecord.BASE_BYTES);
-        write(FileRecord.of(base, generation, FileRecord.BASE_BYTES + records.length)
+        byte[] records = encode(entries, FileLogRecord.BASE_BYTES);
+        write(FileLogRecord.of(base, generation, FileLogRecord.BASE_BYTES + records.length)
                 .encode(0));
         write(records);
-        if (!has(StoreBug.RENAMED_BEFORE_IT_IS_SYNCED)) {
+        if (!has(PlantedStoreBug.RENAMED_BEFORE_IT_IS_SYNCED)) {
             disk.beforeSync(written);
             file.getFD().sync();
             disk.afterSync(written);
@@ -247,12 +250,12 @@ final class FileLogStore implements LogStore {
     }
 
     private void syncName() throws IOException {
-        if (!has(StoreBug.NAME_IS_NOT_SYNCED)) {
+        if (!has(PlantedStoreBug.NAME_IS_NOT_SYNCED)) {
             disk.beforeSync(directory);
             LogDirectory.sync(directory);
             disk.afterSync(directory);
         }
-        named = true;
+        isNameDurable = true;
     }
 
     @Override
@@ -263,13 +266,13 @@ final class FileLogStore implements LogStore {
             }
             write(encode(entriesFrom(lastWritten + 1), end));
             lastWritten = last().index();
-            if (has(StoreBug.MARKED_BEFORE_THE_SYNC)) {
+            if (has(PlantedStoreBug.MARKED_BEFORE_THE_SYNC)) {
                 mark();
             }
-            if (!has(StoreBug.SYNC_DOES_NOTHING)) {
+            if (!has(PlantedStoreBug.SYNC_DOES_NOTHING)) {
                 force();
             }
-            if (!named) {
+            if (!isNameDurable) {
                 syncName();
             }
             mark();
@@ -279,7 +282,7 @@ final class FileLogStore implements LogStore {
 
     private void mark() throws IOException {
         disk.beforeChange();
-        new FileMark(generation, end).write(directory.resolve(MARK));
+        new SyncedLengthMarker(generation, end).write(directory.resolve(MARK));
         disk.afterChange();
     }
 
@@ -289,7 +292,7 @@ final class FileLogStore implements LogStore {
             file.getFD().sync();
             disk.afterSync(path());
         } catch (IOException e) {
-            if (!has(StoreBug.SYNC_ERROR_IS_IGNORED)) {
+            if (!has(PlantedStoreBug.SYNC_ERROR_IS_IGNORED)) {
                 throw e;
             }
         }
@@ -297,7 +300,7 @@ final class FileLogStore implements LogStore {
 
     @Override
     public long read(long from, Predicate<LogEntry> sink) throws IOException {
-        if (has(StoreBug.READS_HOLD_A_LOCK)) {
+        if (has(PlantedStoreBug.READS_HOLD_A_LOCK)) {
             reading.acquireUninterruptibly();
             try {
                 return memory.read(from, sink);
@@ -305,7 +308,7 @@ final class FileLogStore implements LogStore {
                 reading.release();
             }
         }
-        return has(StoreBug.READS_MIX_HISTORIES) ? readOneByOne(from, sink) : memory.read(from, sink);
+        return has(PlantedStoreBug.READS_MIX_HISTORIES) ? readOneByOne(from, sink) : memory.read(from, sink);
     }
 
     /** Reads each entry separately, which is a bug: entries that were read earlier may have been replaced meanwhile. */

@@ -10,14 +10,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The contract tests for a file store with one {@link StoreBug}, or none; {@link StoreBugTest} runs some of these
+ * The contract tests for a file store with one {@link PlantedStoreBug}, or none; {@link PlantedStoreBugTest} runs some of these
  * tests.
  */
 class FileLogStoreContract extends LogStoreContract {
-    private @Nullable StoreBug bug;
+    private @Nullable PlantedStoreBug bug;
 
     /** Returns the contract tests for a store with the given bug, which may be null. */
-    static FileLogStoreContract of(@Nullable StoreBug bug) {
+    static FileLogStoreContract of(@Nullable PlantedStoreBug bug) {
         FileLogStoreContract tests = new FileLogStoreContract();
         tests.bug = bug;
         return tests;
@@ -43,13 +43,13 @@ class FileLogStoreContract extends LogStoreContract {
 
             @Override
             public LogStore open(Path directory, Durability durability) throws IOException {
-                return new FileLogStore(directory, new Unwatched(), bug);
+                return new FileLogStore(directory, new NoOpDiskSteps(), bug);
             }
         };
     }
 
     /** Ignores all disk operations. */
-    private static final class Unwatched implements DiskSteps {
+    private static final class NoOpDiskSteps implements DiskSteps {
         @Override
         public void beforeChange() {}
 

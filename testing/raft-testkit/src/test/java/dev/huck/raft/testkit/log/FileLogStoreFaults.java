@@ -9,14 +9,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Locates and damages the records of a {@link FileLogStore}. */
-record FileLogStoreFaults(@Nullable StoreBug bug) implements LogStoreFaults {
+record FileLogStoreFaults(@Nullable PlantedStoreBug bug) implements LogStoreFaults {
     @Override
     public void damage(Path directory, LogEntry entry) throws IOException {
         Path file = directory.resolve(FileLogStore.FILE);
         byte[] bytes = Files.readAllBytes(file);
         for (StoredRecord record : all(directory)) {
-            FileRecord found = FileRecord.read(bytes, record.offset(), bug);
-            if (found != null && found.kind() == FileRecord.ENTRY && found.index() == entry.index()) {
+            FileLogRecord found = FileLogRecord.read(bytes, record.offset(), bug);
+            if (found != null && found.kind() == FileLogRecord.ENTRY && found.index() == entry.index()) {
                 bytes[(int) record.offset() + record.length() - 1] ^= 1;
             }
         }
@@ -38,11 +38,11 @@ record FileLogStoreFaults(@Nullable StoreBug bug) implements LogStoreFaults {
         byte[] bytes = Files.readAllBytes(file);
         List<StoredRecord> records = new ArrayList<>();
         int offset = 0;
-        for (FileRecord record = FileRecord.read(bytes, 0, bug); record != null; ) {
-            String kind = record.kind() == FileRecord.BASE ? "base" : "entry " + record.index();
+        for (FileLogRecord record = FileLogRecord.read(bytes, 0, bug); record != null; ) {
+            String kind = record.kind() == FileLogRecord.BASE ? "base" : "entry " + record.index();
             records.add(new StoredRecord(kind, file, offset, record.bytes()));
             offset += record.bytes();
-            record = FileRecord.read(bytes, offset, bug);
+            record = FileLogRecord.read(bytes, offset, bug);
         }
         return records;
     }

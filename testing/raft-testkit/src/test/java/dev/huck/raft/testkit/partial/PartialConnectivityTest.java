@@ -19,18 +19,21 @@ import org.junit.jupiter.api.Test;
 class PartialConnectivityTest {
     private static final Path DOCUMENT = Path.of("tables/partial-connectivity.md");
     private static final int SEEDS = 5;
-    private static final long TEN = 10 * TimedCores.TIMEOUT;
+    private static final long TEN_TIMEOUTS = 10 * TimedCoreCluster.TIMEOUT;
 
     /** A partial partition from the literature, with its old leader; nodes are numbered from 1. */
-    private record Scenario(String name, int nodes, int leader, String links, boolean staleHub) {}
+    private record PartitionScenario(String name, int nodes, int leader, String links, boolean staleHub) {}
 
-    private static final List<Scenario> SCENARIOS = List.of(
-            new Scenario("bridge: one node connects two halves", 5, 1, "1-2 1-3 2-3 3-4 3-5 4-5", false),
-            new Scenario("chained: three nodes in a row, with the leader at one end", 3, 1, "1-2 2-3", false),
-            new Scenario("quorum-loss: all nodes reach only one node, a follower", 5, 1, "1-3 2-3 3-4 3-5", false),
-            new Scenario("constrained-election: the same, but that node lacks an entry", 5, 1, "2-3 3-4 3-5", true),
-            new Scenario("Cloudflare: the leader and one follower can't reach each other", 3, 1, "1-3 2-3", false),
-            new Scenario(
+    private static final List<PartitionScenario> SCENARIOS = List.of(
+            new PartitionScenario("bridge: one node connects two halves", 5, 1, "1-2 1-3 2-3 3-4 3-5 4-5", false),
+            new PartitionScenario("chained: three nodes in a row, with the leader at one end", 3, 1, "1-2 2-3", false),
+            new PartitionScenario(
+                    "quorum-loss: all nodes reach only one node, a follower", 5, 1, "1-3 2-3 3-4 3-5", false),
+            new PartitionScenario(
+                    "constrained-election: the same, but that node lacks an entry", 5, 1, "2-3 3-4 3-5", true),
+            new PartitionScenario(
+                    "Cloudflare: the leader and one follower can't reach each other", 3, 1, "1-3 2-3", false),
+            new PartitionScenario(
                     "Howard: a triangle, with one more node attached to each of two corners",
                     5,
                     1,
@@ -38,80 +41,83 @@ class PartialConnectivityTest {
                     false));
 
     /** The results of one scenario over all seeds. */
-    private record Seen(int led, long slowest, int mostChanges) {
+    private record ScenarioResult(int led, long slowest, int maxLeaderChanges) {
         String row() {
             return led + "/" + SEEDS + " | "
-                    + (led == 0 ? "–" : String.format(Locale.ROOT, "%.1f", (double) slowest / TimedCores.TIMEOUT))
-                    + " | " + (led == 0 ? "–" : String.valueOf(mostChanges));
+                    + (led == 0 ? "–" : String.format(Locale.ROOT, "%.1f", (double) slowest / TimedCoreCluster.TIMEOUT))
+                    + " | " + (led == 0 ? "–" : String.valueOf(maxLeaderChanges));
         }
     }
 
-    private static Seen see(int nodes, int leader, Links links, boolean staleHub) {
+    private static ScenarioResult runScenario(int nodes, int leader, ConnectivityGraph links, boolean staleHub) {
         int led = 0;
         long slowest = 0;
-        int mostChanges = 0;
+        int maxLeaderChanges = 0;
         for (int seed = 1; seed <= SEEDS; seed++) {
-            TimedCores cores = new TimedCores(nodes, seed);
+            TimedCoreCluster cores = new TimedCoreCluster(nodes, seed);
             cores.elect(leader);
             if (staleHub) {
                 // Node 3 misses a write; then the leader is gone, and only node 3 reaches a majority.
-                cores.links(Links.of(nodes, "1-2 1-4 1-5 2-4 2-5 4-5"));
+                cores.links(ConnectivityGraph.of(nodes, "1-2 1-4 1-5 2-4 2-5 4-5"));
                 cores.propose(leader);
-                cores.run(TimedCores.TIMEOUT / 4);
+                cores.run(TimedCoreCluster.TIMEOUT / 4);
             }
             cores.links(links);
-            cores.changes();
+            cores.leaderChanges();
             // A leader that has lost its majority may still consider itself leader, but it commits nothing.
-            long took = cores.runUntilLed(TEN);
-            cores.changes();
+            long took = cores.runUntilLed(TEN_TIMEOUTS);
+            cores.leaderChanges();
             if (took >= 0) {
-                cores.run(20 * TimedCores.TIMEOUT);
+                cores.run(20 * TimedCoreCluster.TIMEOUT);
                 if (cores.commits()) {
                     led++;
                     slowest = Math.max(slowest, took);
-                    mostChanges = Math.max(mostChanges, cores.changes());
+                    maxLeaderChanges = Math.max(maxLeaderChanges, cores.leaderChanges());
                 }
             }
         }
-        return new Seen(led, slowest, mostChanges);
+        return new ScenarioResult(led, slowest, maxLeaderChanges);
     }
 
-    private static boolean isAsPromised(Seen seen) {
-        return seen.led == SEEDS && seen.slowest <= TEN && seen.mostChanges <= 1;
+    private static boolean isAsPromised(ScenarioResult seen) {
+        return seen.led == SEEDS && seen.slowest <= TEN_TIMEOUTS && seen.maxLeaderChanges <= 1;
     }
 
     @Test
-    void theGraphsOfTheLiteratureBehaveAsDocumented() throws IOException {
+    void partialPartitionsFromLiteratureBehaveAsDocumented() throws IOException {
         List<String> rows = new ArrayList<>();
-        for (Scenario scenario : SCENARIOS) {
-            Seen seen = see(
-                    scenario.nodes, scenario.leader - 1, Links.of(scenario.nodes, scenario.links), scenario.staleHub);
+        for (PartitionScenario scenario : SCENARIOS) {
+            ScenarioResult seen = runScenario(
+                    scenario.nodes,
+                    scenario.leader - 1,
+                    ConnectivityGraph.of(scenario.nodes, scenario.links),
+                    scenario.staleHub);
             rows.add("| " + scenario.name + " | " + scenario.links + " | " + seen.row() + " |");
             assertTrue(scenario.staleHub || isAsPromised(seen), () -> scenario + ": " + seen);
             assertTrue(!scenario.staleHub || seen.led == 0, () -> "no exception any more: " + scenario + ": " + seen);
         }
-        isDocumented("literature", rows);
+        assertDocumented("literature", rows);
     }
 
     @Test
     @Tag("ci")
-    void everyConnectedGraphOfFiveNodesBehavesAsDocumentedWhoeverLed() throws IOException {
-        List<Links> graphs = Links.connected(5);
+    void everyConnectedGraphOfFiveNodesBehavesAsDocumentedForEveryOldLeader() throws IOException {
+        List<ConnectivityGraph> graphs = ConnectivityGraph.connected(5);
         assertEquals(21, graphs.size());
         List<String> rows = new ArrayList<>();
         List<String> broken = new ArrayList<>();
-        for (Links graph : graphs) {
+        for (ConnectivityGraph graph : graphs) {
             StringBuilder hubs = new StringBuilder();
             for (int node = 0; node < 5; node++) {
                 hubs.append(graph.isQuorumConnected(node) ? " " + (node + 1) : "");
             }
-            Seen worst = new Seen(SEEDS, 0, 0);
+            ScenarioResult worst = new ScenarioResult(SEEDS, 0, 0);
             for (int leader = 0; leader < 5; leader++) {
-                Seen seen = see(5, leader, graph, false);
-                worst = new Seen(
+                ScenarioResult seen = runScenario(5, leader, graph, false);
+                worst = new ScenarioResult(
                         Math.min(worst.led, seen.led),
                         Math.max(worst.slowest, seen.slowest),
-                        Math.max(worst.mostChanges, seen.mostChanges));
+                        Math.max(worst.maxLeaderChanges, seen.maxLeaderChanges));
                 if (!hubs.isEmpty() && !isAsPromised(seen)) {
                     broken.add(graph + " led by " + (leader + 1) + ": " + seen);
                 }
@@ -119,11 +125,11 @@ class PartialConnectivityTest {
             rows.add("| " + graph + " |" + (hubs.isEmpty() ? " none" : hubs) + " | " + worst.row() + " |");
         }
         assertEquals(List.of(), broken);
-        isDocumented("graphs", rows);
+        assertDocumented("graphs", rows);
     }
 
     /** Compares the rows with the table between two marker comments in the document, or rewrites that table. */
-    private static void isDocumented(String table, List<String> rows) throws IOException {
+    private static void assertDocumented(String table, List<String> rows) throws IOException {
         String begin = "<!-- " + table + " -->\n";
         String end = "<!-- end of " + table + " -->";
         String text = Files.readString(DOCUMENT);
@@ -142,17 +148,17 @@ class PartialConnectivityTest {
     @Test
     void aNodeThatWasCutOffAndReturnsCausesNoElection() {
         for (int seed = 1; seed <= 100; seed++) {
-            TimedCores cores = new TimedCores(5, seed);
+            TimedCoreCluster cores = new TimedCoreCluster(5, seed);
             cores.elect(0);
             long term = cores.highestTerm();
-            cores.links(Links.of(5, "1-2 1-3 1-4 2-3 2-4 3-4"));
-            cores.run(10 * TimedCores.TIMEOUT);
+            cores.links(ConnectivityGraph.of(5, "1-2 1-3 1-4 2-3 2-4 3-4"));
+            cores.run(10 * TimedCoreCluster.TIMEOUT);
             cores.propose(0);
-            cores.links(Links.all(5));
-            cores.changes();
-            cores.run(10 * TimedCores.TIMEOUT);
+            cores.links(ConnectivityGraph.all(5));
+            cores.leaderChanges();
+            cores.run(10 * TimedCoreCluster.TIMEOUT);
             int at = seed;
-            assertEquals(0, cores.changes(), () -> "seed " + at);
+            assertEquals(0, cores.leaderChanges(), () -> "seed " + at);
             assertEquals(term, cores.highestTerm(), () -> "seed " + at);
             assertEquals(0, cores.leader(), () -> "seed " + at);
         }
@@ -160,18 +166,18 @@ class PartialConnectivityTest {
 
     @Test
     void afterHealingThereIsALeaderWithinTenElectionTimeouts() {
-        List<Links> graphs = Links.connected(5);
+        List<ConnectivityGraph> graphs = ConnectivityGraph.connected(5);
         long slowest = 0;
         int runs = 0;
         for (int seed = 1; seed <= 50; seed++) {
-            TimedCores cores = new TimedCores(5, seed);
-            cores.run(5 * TimedCores.TIMEOUT);
+            TimedCoreCluster cores = new TimedCoreCluster(5, seed);
+            cores.run(5 * TimedCoreCluster.TIMEOUT);
             cores.links(graphs.get(seed % graphs.size()));
-            cores.run(5 * TimedCores.TIMEOUT);
-            cores.links(Links.of(5, "1-2 3-4"));
-            cores.run((seed % 7) * TimedCores.TIMEOUT);
-            cores.links(Links.all(5));
-            long took = cores.runUntilLed(TEN);
+            cores.run(5 * TimedCoreCluster.TIMEOUT);
+            cores.links(ConnectivityGraph.of(5, "1-2 3-4"));
+            cores.run((seed % 7) * TimedCoreCluster.TIMEOUT);
+            cores.links(ConnectivityGraph.all(5));
+            long took = cores.runUntilLed(TEN_TIMEOUTS);
             int at = seed;
             assertTrue(took >= 0, () -> "seed " + at + ": nobody leads");
             slowest = Math.max(slowest, took);
@@ -181,6 +187,6 @@ class PartialConnectivityTest {
                 Locale.ROOT,
                 "healed %d times, a leader within %.2f election timeouts each time%n",
                 runs,
-                (double) slowest / TimedCores.TIMEOUT);
+                (double) slowest / TimedCoreCluster.TIMEOUT);
     }
 }

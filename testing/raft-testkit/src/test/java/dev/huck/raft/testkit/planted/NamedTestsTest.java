@@ -89,7 +89,7 @@ class NamedTestsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {GUARANTEES, DAMAGE, CRASHES, FAILURES})
-    void whatTheTableNamesExists(String section) throws IOException {
+    void testsAndPlantedBugsNamedInDocumentationExist(String section) throws IOException {
         List<Path> sources = sources();
         List<String> missing = new ArrayList<>();
         for (String row : rows(section)) {

@@ -23,7 +23,7 @@ class PlantedBugTest {
     private Path folder;
 
     @Test
-    void changesThePlaceAndNothingElse() throws IOException {
+    void patchChangesOnlyTheMatchingLines() throws IOException {
         Files.writeString(folder.resolve("A.java"), "a\n    one();\nb\n");
         assertEquals(
                 Map.of("A.java", "a\n    two();\nb\n"),
@@ -31,23 +31,23 @@ class PlantedBugTest {
     }
 
     @Test
-    void bugThatDoesNotFitTheSourcesIsAnError() throws IOException {
+    void patchThatDoesNotMatchTheSourcesIsAnError() throws IOException {
         Files.writeString(folder.resolve("A.java"), "a\nb\n");
         assertThrows(
                 IllegalStateException.class, () -> PlantedBug.read("x", BUG).plant(folder));
     }
 
     @Test
-    void bugThatFitsTwiceIsAnError() throws IOException {
+    void patchThatMatchesTwiceIsAnError() throws IOException {
         Files.writeString(folder.resolve("A.java"), "    one();\n    one();\n");
         assertThrows(
                 IllegalStateException.class, () -> PlantedBug.read("x", BUG).plant(folder));
     }
 
     @Test
-    void everyBugFitsTheSourcesAndCompiles() throws IOException {
+    void everyPlantedBugAppliesToTheSourcesAndCompiles() throws IOException {
         Path home = Path.of(System.getProperty("huck.home"));
-        PlantedRun run = new PlantedRun(home, 1, System.out);
+        PlantedBugRunner run = new PlantedBugRunner(home, 1, System.out);
         List<PlantedBug> bugs = PlantedBug.all(home.resolve("testing/raft-testkit/src/planted"));
         assertTrue(bugs.size() >= 12, () -> "only " + bugs.size());
         for (PlantedBug bug : bugs) {
@@ -56,16 +56,16 @@ class PlantedBugTest {
     }
 
     @Test
-    void loadedBugRunsApartFromTheRealCode() throws IOException {
-        PlantedRun run = new PlantedRun(Path.of(System.getProperty("huck.home")), 1, System.out);
+    void plantedBugTakesEffectInItsOwnClassLoader() throws IOException {
+        PlantedBugRunner run = new PlantedBugRunner(Path.of(System.getProperty("huck.home")), 1, System.out);
         String violation =
                 run.plant("vote-not-persisted").run(RunSpec.of(1), null).get(0);
         assertTrue(violation.contains("votes are durable"), violation);
     }
 
     @Test
-    void searchOfAllOrdersFindsWhatIsPlanted() throws IOException {
-        PlantedSearch search = new PlantedSearch(Path.of(System.getProperty("huck.home")), System.out);
+    void modelCheckerFindsPlantedBugs() throws IOException {
+        PlantedBugModelCheck search = new PlantedBugModelCheck(Path.of(System.getProperty("huck.home")), System.out);
         for (String bug : List.of("vote-not-persisted", "commit-old-term", "learner-counted", "no-log-matching")) {
             assertTrue(search.run(bug), bug);
         }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Checks that the packages of the test kit have no dependency cycles. */
 class LayersTest {
     @Test
-    void packagesStandInLayers() {
+    void packagesHaveNoDependencyCycles() {
         JavaClasses all = new ClassFileImporter()
                 .importUrl(
                         Simulation.class.getProtectionDomain().getCodeSource().getLocation());

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs real nodes in the simulator for a few seeds in every build; {@code bin/huck-sim} runs many more seeds. */
 class SimulationTest {
     private static final int SEEDS = 30;
-    private static final List<Outcome> OUTCOMES = new ArrayList<>();
+    private static final List<SimulationResult> OUTCOMES = new ArrayList<>();
 
     /** Each simulation runs on a single thread, so running several in parallel does not change their results. */
     @BeforeAll
@@ -42,14 +42,18 @@ class SimulationTest {
     }
 
     @Test
-    void runsAreLongAndRoughEnoughToMeanSomething() {
-        assertTrue(median(Outcome::events) >= 20_000, () -> "events " + median(Outcome::events));
-        assertTrue(median(Outcome::leaders) >= 2, () -> "leaders " + median(Outcome::leaders));
-        assertTrue(median(Outcome::operations) >= 200, () -> "operations " + median(Outcome::operations));
-        assertTrue(median(Outcome::losses) >= 1, () -> "crashes that lost writes " + median(Outcome::losses));
+    void runsHaveEnoughEventsElectionsOperationsAndDataLoss() {
+        assertTrue(median(SimulationResult::events) >= 20_000, () -> "events " + median(SimulationResult::events));
+        assertTrue(median(SimulationResult::leaders) >= 2, () -> "leaders " + median(SimulationResult::leaders));
+        assertTrue(
+                median(SimulationResult::operations) >= 200,
+                () -> "operations " + median(SimulationResult::operations));
+        assertTrue(
+                median(SimulationResult::losses) >= 1,
+                () -> "crashes that lost writes " + median(SimulationResult::losses));
     }
 
-    private static long median(ToLongFunction<Outcome> figure) {
+    private static long median(ToLongFunction<SimulationResult> figure) {
         long[] sorted = OUTCOMES.stream().mapToLong(figure).sorted().toArray();
         return sorted[sorted.length / 2];
     }
@@ -57,20 +61,21 @@ class SimulationTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 7, 23})
     void sameSeedGivesTheSameEvents(long seed) {
-        Outcome first = OUTCOMES.get((int) seed - 1);
+        SimulationResult first = OUTCOMES.get((int) seed - 1);
         assertEquals(first, new Simulation(RunSpec.of(seed), null).run());
     }
 
     @Test
-    void lookingAtARunDoesNotChangeIt() {
+    void tracingARunDoesNotChangeIt() {
         List<String> lines = new ArrayList<>();
         assertEquals(OUTCOMES.get(2), new Simulation(RunSpec.of(3), lines::add).run());
         assertTrue(lines.size() > 1_000, () -> "lines " + lines.size());
     }
 
     @Test
-    void otherSeedsGiveOtherEvents() {
-        long[] hashes = OUTCOMES.stream().mapToLong(Outcome::hash).distinct().toArray();
+    void differentSeedsGiveDifferentEvents() {
+        long[] hashes =
+                OUTCOMES.stream().mapToLong(SimulationResult::hash).distinct().toArray();
         assertEquals(SEEDS, hashes.length, () -> Arrays.toString(hashes));
         assertNotEquals(0, hashes[0]);
     }

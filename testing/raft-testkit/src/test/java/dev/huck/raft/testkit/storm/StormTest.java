@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class StormTest {
     /** A correct state machine that counts words. */
-    private static class Words implements Machine {
+    private static class WordCountMachine implements Machine {
         final Map<String, Long> counts = new TreeMap<>();
 
         @Override
@@ -71,19 +71,19 @@ class StormTest {
     }
 
     @Test
-    void deterministicMachineWeathersTheStorm() {
-        Storm.of(Words::new).commands(StormTest::words).seeds(20).run();
+    void deterministicStateMachinePassesTheStorm() {
+        Storm.of(WordCountMachine::new).commands(StormTest::words).seeds(20).run();
     }
 
     /** A client program that increments the count of its own word, and so knows which replies are possible. */
-    private static final class Counter implements StormProgram {
-        private final boolean believesThatNothingIsLost;
+    private static final class CountingProgram implements StormProgram {
+        private final boolean assumesNoReplyIsLost;
         private long count;
         private boolean finishes;
         private boolean isFinished;
 
-        Counter(boolean believesThatNothingIsLost) {
-            this.believesThatNothingIsLost = believesThatNothingIsLost;
+        CountingProgram(boolean assumesNoReplyIsLost) {
+            this.assumesNoReplyIsLost = assumesNoReplyIsLost;
         }
 
         @Override
@@ -94,7 +94,7 @@ class StormTest {
         @Override
         public void answered(int connection, Command command, @Nullable String answer, long nanos) {
             long next = Long.parseLong(String.valueOf(answer));
-            if (believesThatNothingIsLost ? next != count + 1 : next <= count) {
+            if (assumesNoReplyIsLost ? next != count + 1 : next <= count) {
                 throw new AssertionError(next + " comes after " + count);
             }
             count = next;
@@ -116,24 +116,24 @@ class StormTest {
     }
 
     @Test
-    void aProgramDecidesByWhatItWasTold() {
-        Storm.of(Words::new)
-                .programs(random -> List.of(new Counter(false)))
+    void clientProgramWithCorrectExpectationsPassesTheStorm() {
+        Storm.of(WordCountMachine::new)
+                .programs(random -> List.of(new CountingProgram(false)))
                 .seeds(10)
                 .run();
     }
 
     @Test
-    void whatAProgramDoesNotExpectIsTheStormsFailure() {
-        Storm storm = Storm.of(Words::new)
-                .programs(random -> List.of(new Counter(true)))
+    void assertionErrorOfClientProgramFailsTheStorm() {
+        Storm storm = Storm.of(WordCountMachine::new)
+                .programs(random -> List.of(new CountingProgram(true)))
                 .seeds(20);
         StormFailure failure = assertThrows(StormFailure.class, storm::run);
         assertTrue(String.valueOf(failure.getMessage()).contains(" comes after "), failure.getMessage());
     }
 
     /** A state machine whose result depends on the order of identity hashes, which differs between replicas. */
-    private static final class Identities extends Words {
+    private static final class IdentityHashOrderMachine extends WordCountMachine {
         private final IdentityHashMap<Object, Integer> seen = new IdentityHashMap<>();
 
         @Override
@@ -152,8 +152,10 @@ class StormTest {
     }
 
     @Test
-    void orderOfIdentityHashesIsNamedByLogIndex() {
-        Storm storm = Storm.of(Identities::new).commands(StormTest::words).seeds(20);
+    void resultThatDependsOnIdentityHashesIsReportedWithLogIndex() {
+        Storm storm = Storm.of(IdentityHashOrderMachine::new)
+                .commands(StormTest::words)
+                .seeds(20);
         StormFailure failure = assertThrows(StormFailure.class, storm::run);
         String message = String.valueOf(failure.getMessage());
         assertTrue(
@@ -162,7 +164,7 @@ class StormTest {
     }
 
     /** A state machine that stores the local clock in its state, but never returns that value in a reply. */
-    private static final class Stamped extends Words {
+    private static final class LocalClockMachine extends WordCountMachine {
         private long stamp;
 
         @Override
@@ -187,8 +189,9 @@ class StormTest {
     }
 
     @Test
-    void clockThatNoResultShowsIsFoundInTheState() {
-        Storm storm = Storm.of(Stamped::new).commands(StormTest::words).seeds(20);
+    void localClockStoredOnlyInStateIsDetected() {
+        Storm storm =
+                Storm.of(LocalClockMachine::new).commands(StormTest::words).seeds(20);
         StormFailure failure = assertThrows(StormFailure.class, storm::run);
         String message = String.valueOf(failure.getMessage());
         assertTrue(
@@ -196,7 +199,7 @@ class StormTest {
     }
 
     /** A state machine that loses a word when it writes or restores a snapshot. */
-    private static final class Forgetful extends Words {
+    private static final class LossySnapshotMachine extends WordCountMachine {
         @Override
         public Snapshot snapshot() {
             counts.remove("w3");
@@ -211,17 +214,18 @@ class StormTest {
     }
 
     @Test
-    void snapshotThatDoesNotHoldAllOfTheStateIsFound() {
-        Storm storm = Storm.of(Forgetful::new).commands(StormTest::words).seeds(20);
+    void snapshotThatOmitsStateIsDetected() {
+        Storm storm =
+                Storm.of(LossySnapshotMachine::new).commands(StormTest::words).seeds(20);
         StormFailure failure = assertThrows(StormFailure.class, storm::run);
         assertTrue(String.valueOf(failure.getMessage()).startsWith("replicas agree: "), failure::getMessage);
     }
 
     /** A state machine that throws a {@code NullPointerException} at a chosen step of every command. */
-    private static final class Failing extends Words {
+    private static final class ThrowingMachine extends WordCountMachine {
         private final String where;
 
-        Failing(String where) {
+        ThrowingMachine(String where) {
             this.where = where;
         }
 
@@ -243,9 +247,10 @@ class StormTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"route", "write", "reply", "read", "table"})
-    void commandThatThrowsOnEveryNodeAlikeIsFound(String where) {
-        Storm storm =
-                Storm.of(() -> new Failing(where)).commands(StormTest::words).seeds(3);
+    void commandThatThrowsOnEveryNodeIsDetected(String where) {
+        Storm storm = Storm.of(() -> new ThrowingMachine(where))
+                .commands(StormTest::words)
+                .seeds(3);
         String message =
                 String.valueOf(assertThrows(StormFailure.class, storm::run).getMessage());
         assertTrue(message.startsWith("commands do not fail: '"), message);
@@ -253,8 +258,9 @@ class StormTest {
     }
 
     @Test
-    void failureNamesTheSeedThatShowsItAgain() {
-        Storm storm = Storm.of(Forgetful::new).commands(StormTest::words).seeds(20);
+    void failureNamesTheSeedThatReproducesIt() {
+        Storm storm =
+                Storm.of(LossySnapshotMachine::new).commands(StormTest::words).seeds(20);
         StormFailure failure = assertThrows(StormFailure.class, storm::run);
         List<String> lines = new ArrayList<>();
         storm.replay(failure.seed(), lines::add);

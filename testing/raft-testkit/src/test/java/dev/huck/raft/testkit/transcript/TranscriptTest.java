@@ -30,7 +30,7 @@ class TranscriptTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> everyTranscriptIsTrue() throws IOException {
+    Stream<DynamicTest> everyTranscriptMatchesActualOutput() throws IOException {
         return files().stream()
                 .map(file -> DynamicTest.dynamicTest(file.getFileName().toString(), () -> check(file)));
     }
@@ -50,7 +50,7 @@ class TranscriptTest {
 
     /** Returns the transcript with its expected output replaced by the actual output. */
     static List<String> played(List<String> text) {
-        Script script = new Script();
+        TranscriptInterpreter script = new TranscriptInterpreter();
         List<String> played = new ArrayList<>();
         for (String line : text) {
             if (line.startsWith("    ")) {
@@ -69,13 +69,13 @@ class TranscriptTest {
     }
 
     @Test
-    void aTranscriptThatIsNotTrueIsSeen() {
+    void transcriptWithWrongOutputIsDetected() {
         List<String> text = List.of("nodes n1", "    n1 nothing happens");
         assertTrue(!played(text).equals(text));
     }
 
     @Test
-    void thereAreTranscriptsOfAllThatMatters() throws IOException {
+    void atLeastThirtyTranscriptsExist() throws IOException {
         assertTrue(files().size() >= 30, "only " + files().size());
     }
 }

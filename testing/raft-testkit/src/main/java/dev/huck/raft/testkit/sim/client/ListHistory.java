@@ -2,31 +2,31 @@ package dev.huck.raft.testkit.sim.client;
 
 import dev.huck.raft.api.Command;
 import dev.huck.raft.api.Consistency;
-import dev.huck.raft.core.check.Report;
+import dev.huck.raft.core.consensus.invariant.ViolationReporter;
 import dev.huck.raft.testkit.linear.ListAppend;
 import dev.huck.raft.testkit.linear.ListAppend.Step;
-import dev.huck.raft.testkit.sim.machine.ListMachine;
+import dev.huck.raft.testkit.sim.machine.AppendOnlyListMachine;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Records the requests and replies of the clients of a {@link ListMachine}, and checks them at the end of the run. */
-public final class ListHistory implements StormClient.History {
-    private final Report report;
+/** Records the requests and replies of the clients of a {@link AppendOnlyListMachine}, and checks them at the end of the run. */
+public final class ListHistory implements StormClient.CommandHistory {
+    private final ViolationReporter report;
     private final Consistency consistency;
     private final List<Step> steps = new ArrayList<>();
     /**
      * The longest reply to a read of each list. Other replies are nearly always a prefix of it, and share its elements.
      */
-    private final Map<String, Longest> longest = new HashMap<>();
+    private final Map<String, LongestRead> longest = new HashMap<>();
 
     /** A list as text, its elements, and the offset at which each element ends in the text. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Longest(String text, List<String> elements, int[] ends) {}
+    private record LongestRead(String text, List<String> elements, int[] ends) {}
 
-    public ListHistory(Report report, Consistency consistency) {
+    public ListHistory(ViolationReporter report, Consistency consistency) {
         this.report = report;
         this.consistency = consistency;
     }
@@ -46,7 +46,7 @@ public final class ListHistory implements StormClient.History {
         if (answer.isEmpty()) {
             return List.of();
         }
-        Longest known = longest.get(list);
+        LongestRead known = longest.get(list);
         if (known != null && known.text.startsWith(answer)) {
             int last = Arrays.binarySearch(known.ends, answer.length());
             if (last >= 0) {
@@ -55,7 +55,7 @@ public final class ListHistory implements StormClient.History {
         }
         List<String> elements = List.of(answer.split(" "));
         if (known == null || answer.length() > known.text.length()) {
-            longest.put(list, new Longest(answer, elements, ends(elements)));
+            longest.put(list, new LongestRead(answer, elements, ends(elements)));
         }
         return elements;
     }
@@ -81,7 +81,7 @@ public final class ListHistory implements StormClient.History {
      * Checks the history. Reads at {@code LOW} may return any committed state, so for them only the order of elements
      * is checked.
      */
-    public void judge() {
+    public void verify() {
         String wrong = ListAppend.check(steps, consistency != Consistency.LOW);
         if (wrong != null) {
             report.violated("lists", wrong);

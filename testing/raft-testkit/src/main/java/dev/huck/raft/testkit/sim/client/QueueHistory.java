@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.sim.client;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.core.check.Report;
+import dev.huck.raft.core.consensus.invariant.ViolationReporter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -12,33 +12,33 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Records and checks the replies to the clients of a {@link dev.huck.raft.testkit.sim.machine.QueueMachine}. No element
+ * Records and checks the replies to the clients of a {@link dev.huck.raft.testkit.sim.machine.BlockingQueueMachine}. No element
  * is taken twice, a removed element never reappears, and no element is lost, unless the client that took it did not
  * receive the reply.
  */
-public final class QueueHistory implements StormClient.History {
-    private final Report report;
+public final class QueueHistory implements StormClient.CommandHistory {
+    private final ViolationReporter report;
     private final boolean readsAreCurrent;
     /**
      * The time at which the put of each element was acknowledged. Elements that never expire are also in
-     * {@link #lasting}.
+     * {@link #nonExpiring}.
      */
     private final Map<String, Long> put = new HashMap<>();
 
-    private final Map<String, String> lasting = new HashMap<>();
+    private final Map<String, String> nonExpiring = new HashMap<>();
     /** For each taken element, when the client that took it received the reply. */
     private final Map<String, Long> taken = new HashMap<>();
 
-    private final Map<String, List<Look>> looks = new TreeMap<>();
+    private final Map<String, List<QueueRead>> reads = new TreeMap<>();
     /** For each queue, how many clients may have taken an element without receiving the reply. */
-    private final Map<String, Integer> unheard = new HashMap<>();
+    private final Map<String, Integer> unansweredTakes = new HashMap<>();
 
-    private record Look(long called, long returned, Set<String> elements) {}
+    private record QueueRead(long called, long returned, Set<String> elements) {}
 
     /**
      * @param readsAreCurrent whether a read sees every write that was answered before the read began
      */
-    public QueueHistory(Report report, boolean readsAreCurrent) {
+    public QueueHistory(ViolationReporter report, boolean readsAreCurrent) {
         this.report = report;
         this.readsAreCurrent = readsAreCurrent;
     }
@@ -50,7 +50,7 @@ public final class QueueHistory implements StormClient.History {
             case "put" -> {
                 put.put(command.string(1), returned);
                 if (command.integer(2) == 0) {
-                    lasting.put(command.string(1), queue);
+                    nonExpiring.put(command.string(1), queue);
                 }
             }
             case "take" -> {
@@ -60,7 +60,7 @@ public final class QueueHistory implements StormClient.History {
             }
             default -> {
                 Set<String> elements = new HashSet<>(answer.isEmpty() ? List.of() : List.of(answer.split(" ")));
-                looks.computeIfAbsent(queue, none -> new ArrayList<>()).add(new Look(called, returned, elements));
+                reads.computeIfAbsent(queue, none -> new ArrayList<>()).add(new QueueRead(called, returned, elements));
             }
         }
     }
@@ -68,13 +68,13 @@ public final class QueueHistory implements StormClient.History {
     @Override
     public void unanswered(Command command, long called) {
         if (command.name().equals("take")) {
-            unheard.merge(command.string(0), 1, Integer::sum);
+            unansweredTakes.merge(command.string(0), 1, Integer::sum);
         }
     }
 
     /** Returns true for all commands except a {@code take} that blocks without a timeout. */
     @Override
-    public boolean endsByItself(Command command) {
+    public boolean hasBoundedWait(Command command) {
         return !command.name().equals("take") || command.integer(1) != 0;
     }
 
@@ -83,12 +83,12 @@ public final class QueueHistory implements StormClient.History {
      *
      * @param left the elements that are still in the queues
      */
-    public void judge(Set<String> left) {
+    public void verify(Set<String> left) {
         if (readsAreCurrent) {
-            looks.values().forEach(this::goneIsGone);
+            reads.values().forEach(this::checkNoElementReappears);
         }
         Map<String, Integer> lost = new TreeMap<>();
-        lasting.forEach((element, queue) -> {
+        nonExpiring.forEach((element, queue) -> {
             if (left.contains(element) && taken.containsKey(element)) {
                 violated(element + " was taken, and is still there");
             } else if (!left.contains(element) && !taken.containsKey(element)) {
@@ -96,7 +96,7 @@ public final class QueueHistory implements StormClient.History {
             }
         });
         lost.forEach((queue, count) -> {
-            int takers = unheard.getOrDefault(queue, 0);
+            int takers = unansweredTakes.getOrDefault(queue, 0);
             if (count > takers) {
                 violated(count + " elements of " + queue + " are lost, and only " + takers
                         + " clients may have taken one without receiving the reply");
@@ -104,16 +104,16 @@ public final class QueueHistory implements StormClient.History {
         });
     }
 
-    private void goneIsGone(List<Look> some) {
-        some.sort(Comparator.comparingLong(Look::called));
+    private void checkNoElementReappears(List<QueueRead> some) {
+        some.sort(Comparator.comparingLong(QueueRead::called));
         // For each element, the time from which it is known to be gone.
         Map<String, Long> gone = new HashMap<>(taken);
-        List<Look> byReturn = new ArrayList<>(some);
-        byReturn.sort(Comparator.comparingLong(Look::returned));
+        List<QueueRead> byReturn = new ArrayList<>(some);
+        byReturn.sort(Comparator.comparingLong(QueueRead::returned));
         int over = 0;
-        for (Look look : some) {
+        for (QueueRead look : some) {
             for (; over < byReturn.size() && byReturn.get(over).returned < look.called; over++) {
-                Look earlier = byReturn.get(over);
+                QueueRead earlier = byReturn.get(over);
                 put.forEach((element, since) -> {
                     if (since < earlier.called && !earlier.elements.contains(element)) {
                         gone.merge(element, earlier.returned, Math::min);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Base class of the simulated clients that hold one connection at a time. After a connection has ended, the client
  * connects to a random node, unless it follows a redirection.
  */
-abstract class ReconnectingClient implements SimConnection.Peer {
+abstract class ReconnectingClient implements SimConnection.ClientEndpoint {
     static final long MILLI = 1_000_000L;
 
     final SimWorld world;
@@ -55,7 +55,7 @@ abstract class ReconnectingClient implements SimConnection.Peer {
     }
 
     final void schedule(long delayNanos) {
-        world.planIn(delayNanos, SimEvent.Kind.CLIENT, eventNumber, this::act);
+        world.scheduleIn(delayNanos, SimEvent.EventType.CLIENT, eventNumber, this::act);
     }
 
     final void scheduleSoon() {
@@ -92,7 +92,7 @@ abstract class ReconnectingClient implements SimConnection.Peer {
 
     /** Returns whether the process at the other end of the connection can still reply. */
     final boolean isServerAlive() {
-        return server != null && server.isAlive() && !hosts.get(target).isGone();
+        return server != null && server.isAlive() && !hosts.get(target).isPermanentlyDown();
     }
 
     /** Closes the connection without waiting for replies. Returns false if there was no connection. */
@@ -108,7 +108,7 @@ abstract class ReconnectingClient implements SimConnection.Peer {
     final void reconnectTo(int node) {
         target = node - 1;
         if (connection != null) {
-            connection.leave();
+            connection.closeFromClient();
             forgetConnection();
         }
     }
@@ -116,7 +116,7 @@ abstract class ReconnectingClient implements SimConnection.Peer {
     /** Reconnects to the node that has or had the given address. Returns false if there is no such node. */
     final boolean follow(String address) {
         for (SimHost host : hosts) {
-            if (host.wasAt(address)) {
+            if (host.hasOrHadAddress(address)) {
                 reconnectTo(host.number() + 1);
                 return true;
             }

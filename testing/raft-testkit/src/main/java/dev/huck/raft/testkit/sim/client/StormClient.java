@@ -1,7 +1,7 @@
 package dev.huck.raft.testkit.sim.client;
 
 import dev.huck.raft.api.Command;
-import dev.huck.raft.testkit.sim.profile.Profile;
+import dev.huck.raft.testkit.sim.profile.RunProfile;
 import dev.huck.raft.testkit.sim.world.SimConnection;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimRandom;
@@ -20,9 +20,9 @@ import java.util.random.RandomGenerator;
  */
 public final class StormClient extends ReconnectingClient {
     /** Receives the outcomes of all commands that were not refused. */
-    public interface History {
+    public interface CommandHistory {
         /** A history that ignores all outcomes. */
-        History NONE = new History() {
+        CommandHistory NONE = new CommandHistory() {
             @Override
             public void answered(Command command, long called, long returned, String answer) {}
 
@@ -39,60 +39,60 @@ public final class StormClient extends ReconnectingClient {
          * Returns whether a running node must answer the command within a bounded time, so that a client may keep
          * waiting for the reply.
          */
-        default boolean endsByItself(Command command) {
+        default boolean hasBoundedWait(Command command) {
             return false;
         }
     }
 
-    private record Pending(Command command, long called) {}
+    private record PendingCommand(Command command, long called) {}
 
-    private static final long PATIENCE = 3_000 * MILLI;
+    private static final long REPLY_TIMEOUT_NANOS = 3_000 * MILLI;
     /** The longest time that a reply may take once all faults are over. */
-    private static final long LONGEST = 12_000 * MILLI;
+    private static final long MAX_REPLY_NANOS = 12_000 * MILLI;
 
-    private final Profile profile;
+    private final RunProfile profile;
     private final Function<? super RandomGenerator, Command> commands;
     private final SimRandom content;
-    private final SimRandom patience;
-    private final History history;
+    private final SimRandom waitChoices;
+    private final CommandHistory history;
     /** Whether the client stays connected until all commands that must be answered are answered. */
-    private boolean insists;
+    private boolean keepsWaiting;
 
-    private final Deque<Pending> outstanding = new ArrayDeque<>();
+    private final Deque<PendingCommand> outstanding = new ArrayDeque<>();
     private int lastConnectionNumber;
     private long since;
-    private boolean quiet;
-    private long quietSince;
+    private boolean isFinishing;
+    private long finishingSince;
     private boolean finished;
-    private int done;
+    private int answeredCount;
 
     public StormClient(
             SimWorld world,
             List<SimHost> hosts,
-            Profile profile,
+            RunProfile profile,
             Function<? super RandomGenerator, Command> commands,
             int number,
-            History history) {
+            CommandHistory history) {
         super(world, hosts, "client " + number, number, world.random("client " + number));
         this.history = history;
         this.profile = profile;
         this.commands = commands;
         this.lastConnectionNumber = number * 100_000;
         this.content = world.random("commands of client " + number);
-        this.patience = world.random("patience of client " + number);
+        this.waitChoices = world.random("patience of client " + number);
     }
 
     public void finish() {
-        quiet = true;
-        quietSince = world.now();
+        isFinishing = true;
+        finishingSince = world.now();
     }
 
     public boolean isFinished() {
         return finished;
     }
 
-    public int done() {
-        return done;
+    public int answeredCount() {
+        return answeredCount;
     }
 
     @Override
@@ -105,27 +105,28 @@ public final class StormClient extends ReconnectingClient {
             scheduleSoon();
             return;
         }
-        if (!outstanding.isEmpty() && world.now() - since > PATIENCE && !goesOnWaiting()) {
+        if (!outstanding.isEmpty() && world.now() - since > REPLY_TIMEOUT_NANOS && !shouldKeepWaiting()) {
             disconnect();
             schedule(5 * MILLI);
             return;
         }
-        boolean silent = !quiet && world.now() < profile.silentUntil;
-        if (!silent && (outstanding.isEmpty() || (!quiet && outstanding.size() < 24))) {
-            send(open, quiet ? 1 : 1 + random.nextInt(profile.pipeline));
+        boolean silent = !isFinishing && world.now() < profile.silentUntil;
+        if (!silent && (outstanding.isEmpty() || (!isFinishing && outstanding.size() < 24))) {
+            send(open, isFinishing ? 1 : 1 + random.nextInt(profile.pipeline));
         }
-        schedule(quiet ? 300 * MILLI : MILLI + random.exponential(profile.thinkNanos));
+        schedule(isFinishing ? 300 * MILLI : MILLI + random.exponential(profile.thinkNanos));
     }
 
     /**
      * Returns whether the client keeps waiting for a reply from a live node. Reports a violation if the reply is
      * overdue after all faults are over.
      */
-    private boolean goesOnWaiting() {
-        boolean must =
-                insists && isServerAlive() && outstanding.stream().allMatch(each -> history.endsByItself(each.command));
-        if (must && quiet && world.now() - Math.max(since, quietSince) > LONGEST) {
-            Pending oldest = outstanding.getFirst();
+    private boolean shouldKeepWaiting() {
+        boolean must = keepsWaiting
+                && isServerAlive()
+                && outstanding.stream().allMatch(each -> history.hasBoundedWait(each.command));
+        if (must && isFinishing && world.now() - Math.max(since, finishingSince) > MAX_REPLY_NANOS) {
+            PendingCommand oldest = outstanding.getFirst();
             world.violated(
                     "answers",
                     name + " of n" + node() + " has waited " + (world.now() - oldest.called) / MILLI
@@ -141,7 +142,7 @@ public final class StormClient extends ReconnectingClient {
 
     @Override
     void onConnected() {
-        insists = patience.nextBoolean();
+        keepsWaiting = waitChoices.nextBoolean();
     }
 
     public boolean hangUp() {
@@ -153,11 +154,11 @@ public final class StormClient extends ReconnectingClient {
         for (int i = 0; i < count; i++) {
             Command command = commands.apply(content);
             batch.add(command);
-            outstanding.add(new Pending(command, world.now()));
+            outstanding.add(new PendingCommand(command, world.now()));
             trace("sends to n" + node(), command, "");
         }
         since = world.now();
-        open.send(batch, done);
+        open.send(batch, answeredCount);
     }
 
     @Override
@@ -169,7 +170,7 @@ public final class StormClient extends ReconnectingClient {
         boolean refused = false;
         String leader = "";
         for (SimReply reply : replies) {
-            Pending asked = outstanding.poll();
+            PendingCommand asked = outstanding.poll();
             if (asked == null) {
                 world.violated("answers", name + " gets an unexpected extra reply: " + reply);
                 return;
@@ -184,8 +185,8 @@ public final class StormClient extends ReconnectingClient {
                 refused = true;
             } else {
                 history.answered(asked.command, asked.called, world.now(), text);
-                done++;
-                finished |= quiet;
+                answeredCount++;
+                finished |= isFinishing;
             }
         }
         if (refused && outstanding.isEmpty()) {

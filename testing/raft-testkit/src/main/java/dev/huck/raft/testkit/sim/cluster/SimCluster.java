@@ -3,16 +3,16 @@ package dev.huck.raft.testkit.sim.cluster;
 import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Role;
-import dev.huck.raft.core.check.CoreView;
-import dev.huck.raft.core.cluster.Configuration;
-import dev.huck.raft.core.storage.NodeRecord;
+import dev.huck.raft.core.consensus.invariant.ConsensusView;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.platform.storage.NodeRecord;
 import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.Profile;
-import dev.huck.raft.testkit.sim.world.IoGate;
+import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.world.IoCrashInjector;
 import dev.huck.raft.testkit.sim.world.NodeFactory;
 import dev.huck.raft.testkit.sim.world.NodeHandle;
 import dev.huck.raft.testkit.sim.world.SimConnection;
-import dev.huck.raft.testkit.sim.world.SimEvent.Kind;
+import dev.huck.raft.testkit.sim.world.SimEvent.EventType;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
@@ -30,48 +30,48 @@ public final class SimCluster {
      * The largest allowed clock error in parts per million: a clock this much too fast and a clock this much too slow
      * differ by just under a tenth.
      */
-    private static final long AT_THE_BOUND = 45_000;
+    private static final long MAX_DRIFT_PPM = 45_000;
 
     private final SimWorld world;
-    private final Profile profile;
+    private final RunProfile profile;
     private final NodeFactory factory;
-    private final Invariants invariants;
+    private final InvariantChecker invariants;
     private final List<SimHost> hosts = new ArrayList<>();
     private final SimNetwork network;
-    private final MemoryWatch memory;
+    private final MemoryUseChecker memory;
     private final SimRandom disks;
     private final SimRandom random;
-    private final NodeSetup setup;
-    private final Health health;
-    private final Addresses addresses;
-    private final OldCopies oldCopies;
-    private final QuorumCore quorumCore;
-    private final Corruption corruption;
-    private final FaultBudget budget;
+    private final SimNodeConfigurer setup;
+    private final ClusterHealth health;
+    private final AddressChanges addresses;
+    private final BackupRollback backupRollback;
+    private final BareQuorumFault bareQuorum;
+    private final StateCorruption corruption;
+    private final DataLossBudget budget;
     private @Nullable SimHost slowest;
-    private @Nullable Application application;
-    private boolean calm;
-    private long calmAt = Long.MAX_VALUE;
+    private @Nullable SimApplication application;
+    private boolean faultsEnded;
+    private long faultsEndAt = Long.MAX_VALUE;
     private int processes;
     private int losses;
 
-    public SimCluster(SimWorld world, Profile profile, NodeFactory factory, Invariants invariants) {
+    public SimCluster(SimWorld world, RunProfile profile, NodeFactory factory, InvariantChecker invariants) {
         this.world = world;
         this.profile = profile;
         this.factory = factory;
         this.invariants = invariants;
         this.disks = world.random("disks");
         this.random = world.random("processes");
-        this.corruption = new Corruption(world);
-        this.setup = new NodeSetup(world, profile, corruption, this::isTroubled);
-        this.health = new Health(this, profile, invariants, corruption);
-        this.addresses = new Addresses(world, this, invariants);
-        this.oldCopies = new OldCopies(world, this, invariants);
-        this.quorumCore = new QuorumCore(world, this, profile, invariants);
-        this.budget = new FaultBudget(hosts, invariants, corruption);
+        this.corruption = new StateCorruption(world);
+        this.setup = new SimNodeConfigurer(world, profile, corruption, this::areFaultsActive);
+        this.health = new ClusterHealth(this, profile, invariants, corruption);
+        this.addresses = new AddressChanges(world, this, invariants);
+        this.backupRollback = new BackupRollback(world, this, invariants);
+        this.bareQuorum = new BareQuorumFault(world, this, profile, invariants);
+        this.budget = new DataLossBudget(hosts, invariants, corruption);
         SimRandom clocks = world.random("clocks");
         boolean atTheBound =
-                profile.rate(FaultKind.LEASE) > 0 && profile.rate(FaultKind.DRIFT) > 0 && profile.clocksAreGood();
+                profile.rate(FaultKind.LEASE) > 0 && profile.rate(FaultKind.DRIFT) > 0 && profile.isDriftWithinBound();
         // The worst case for leases: the leader's clock is slow and all others are fast.
         int slow = clocks.nextInt(profile.voters);
         for (int i = 0; i < profile.voters + profile.spares; i++) {
@@ -79,9 +79,9 @@ public final class SimCluster {
             long ppm = (long) (Math.max(profile.rate(FaultKind.DRIFT), profile.rate(FaultKind.WILD_CLOCK)) * 1_000_000);
             long off = ppm == 0 ? 0 : random.nextLong(-ppm, ppm);
             // A wild clock runs at between half and twice the correct speed.
-            host.drift(profile.clocksAreGood() ? off : Math.max(off, 2 * off));
+            host.drift(profile.isDriftWithinBound() ? off : Math.max(off, 2 * off));
             if (atTheBound) {
-                host.drift(i == slow ? -AT_THE_BOUND : AT_THE_BOUND);
+                host.drift(i == slow ? -MAX_DRIFT_PPM : MAX_DRIFT_PPM);
                 slowest = i == slow ? host : slowest;
             }
             for (FaultKind kind : List.of(FaultKind.DRIFT, FaultKind.WILD_CLOCK)) {
@@ -90,29 +90,30 @@ public final class SimCluster {
                 }
             }
             host.log().observer(invariants);
-            setup.begin(host);
+            setup.chooseInitialVersions(host);
             hosts.add(host);
         }
         this.network = new SimNetwork(world, hosts, profile, corruption);
-        network.tap(new Promises(world, invariants.votes(), profile.durability == Durability.HIGH)::sent);
-        network.ear(invariants::heard);
-        this.memory = new MemoryWatch(world, profile);
+        network.sendObserver(
+                new PersistBeforeSendCheck(world, invariants.votes(), profile.durability == Durability.HIGH)::sent);
+        network.receiveObserver(invariants::onFrameReceived);
+        this.memory = new MemoryUseChecker(world, profile);
         world.observer(event -> {
             // A timer only schedules a task; the node acts in that task.
-            if (event.process != null && event.kind != Kind.TIMER) {
+            if (event.process != null && event.kind != EventType.TIMER) {
                 boolean isCoreAtWork = event.isTaskOf("loop"); // Only the Raft thread changes the core.
-                invariants.after(event.process, isCoreAtWork);
+                invariants.afterEvent(event.process, isCoreAtWork);
                 memory.after(event.process, isCoreAtWork);
             }
         });
     }
 
     /** Sets the application. Call before the first node starts. */
-    public void application(Application what) {
+    public void application(SimApplication what) {
         application = what;
     }
 
-    Application application() {
+    SimApplication application() {
         return Objects.requireNonNull(application);
     }
 
@@ -120,20 +121,20 @@ public final class SimCluster {
         return hosts;
     }
 
-    public Health health() {
+    public ClusterHealth health() {
         return health;
     }
 
-    public Addresses addresses() {
+    public AddressChanges addresses() {
         return addresses;
     }
 
-    public OldCopies oldCopies() {
-        return oldCopies;
+    public BackupRollback backupRollback() {
+        return backupRollback;
     }
 
-    public QuorumCore quorumCore() {
-        return quorumCore;
+    public BareQuorumFault bareQuorum() {
+        return bareQuorum;
     }
 
     public SimNetwork network() {
@@ -141,12 +142,12 @@ public final class SimCluster {
     }
 
     /** Checks that the nodes have released all memory for clients' commands. */
-    public void allIsAnswered() {
-        memory.allIsAnswered(hosts);
+    public void checkAllMemoryReleased() {
+        memory.checkAllReleased(hosts);
     }
 
     /** Returns the injector of state machine corruption. */
-    public Corruption corruption() {
+    public StateCorruption corruption() {
         return corruption;
     }
 
@@ -156,29 +157,30 @@ public final class SimCluster {
     }
 
     /** Sets the time at which all faults will be healed. No fault lasts beyond that time. */
-    public void calmAt(long time) {
-        calmAt = time;
+    public void faultsEndAt(long time) {
+        faultsEndAt = time;
     }
 
     /** Caps a duration so that it ends when all faults are healed. */
-    public long untilCalm(long nanos) {
-        return Math.max(0, Math.min(nanos, calmAt - world.now()));
+    public long capToFaultPhase(long nanos) {
+        return Math.max(0, Math.min(nanos, faultsEndAt - world.now()));
     }
 
     /** Ends all faults: repairs links and disks, and starts all nodes that are not permanently down. */
     public void heal() {
-        calm = true;
+        faultsEnded = true;
         network.heal();
         for (SimHost host : hosts) {
-            host.mend();
+            host.repairDisk();
             SimProcess process = host.process();
-            if (process == null || host.isGone()) {
+            if (process == null || host.isPermanentlyDown()) {
                 continue;
             }
             if (process.isAlive()) {
                 process.gate().disarm();
                 resume(process);
-                if (host.isDamaged()) { // Restart the node, so that it finds the damage now, while there are no other faults.
+                if (host.isDamaged()) { // Restart the node, so that it finds the damage now, while there are no other
+                    // faults.
                     crash(host, false);
                     startIn(0, host);
                 }
@@ -192,7 +194,7 @@ public final class SimCluster {
     public boolean isMember(SimHost host) {
         Configuration newest = Configuration.EMPTY;
         for (SimHost other : hosts) {
-            CoreView core = core(other);
+            ConsensusView core = core(other);
             if (core != null && core.configuration().index() > newest.index()) {
                 newest = core.configuration();
             }
@@ -202,20 +204,21 @@ public final class SimCluster {
 
     /** Starts a node after a delay, unless the host already runs a node. */
     public void startIn(long delay, SimHost host) {
-        world.plan(world.now() + delay, Kind.START, host.number(), 0, null, () -> {
+        world.scheduleAt(world.now() + delay, EventType.START, host.number(), 0, null, () -> {
             SimProcess before = host.process();
-            boolean dying = before != null && before.isDying(); // If the process is dying, another task starts its successor.
-            if (!host.isUp() && !dying && !host.isGone() && !host.isLost()) {
+            boolean dying =
+                    before != null && before.isDying(); // If the process is dying, another task starts its successor.
+            if (!host.isUp() && !dying && !host.isPermanentlyDown() && !host.isLost()) {
                 start(host);
             }
         });
     }
 
     private void start(SimHost host) {
-        SimProcess process = new SimProcess(world, host, processes++, this::diedInside, dead -> {
-            bury(dead, false);
+        SimProcess process = new SimProcess(world, host, processes++, this::onCrashDuringIo, dead -> {
+            cleanUpDeadProcess(dead, false);
             if (host.isReverted()) {
-                lose(host); // The node must not restart with this disk: a first node would create another cluster.
+                loseDisks(host); // The node must not restart with this disk: a first node would create another cluster.
                 return;
             }
             // The operator restarts the node.
@@ -224,13 +227,13 @@ public final class SimCluster {
         process.onOutdated(() -> {
             // The cluster does not wait for nodes that are not members. The operator restarts them with the build that
             // the others run.
-            boolean allowed = !isMember(host) && host.takeNewestBuild();
+            boolean allowed = !isMember(host) && host.upgradeToNewestBuild();
             return allowed;
         });
-        process.onBroken(() -> {
-            bury(process, false);
+        process.onDiskFailureStop(() -> {
+            cleanUpDeadProcess(process, false);
             if (host.isRotten()) {
-                lose(host);
+                loseDisks(host);
             } else {
                 startIn(1_000_000 * MICRO, host);
             }
@@ -239,29 +242,32 @@ public final class SimCluster {
         if (profile.rate(FaultKind.OLD_COPY) > 0) {
             host.backUp();
         }
-        if (!calm && host.isSuspect() && profile.rate(FaultKind.REPLAY) > 0) {
+        if (!faultsEnded && host.mayHaveLostEntries() && profile.rate(FaultKind.REPLAY) > 0) {
             // Deliver old messages to a node that has lost data.
             network.replay(host, 300_000 * MICRO);
         }
-        if (!calm && profile.happens(random, FaultKind.CRASH_AGAIN)) {
+        if (!faultsEnded && profile.happens(random, FaultKind.CRASH_AGAIN)) {
             // Nodes must also recover from a crash during recovery.
-            process.gate().arm(1 + random.nextInt(40), IoGate.Where.draw(random));
+            process.gate().arm(1 + random.nextInt(40), IoCrashInjector.CrashPoint.draw(random));
         }
         setup.upgrade(host, hosts);
         if (world.isTraced()) {
-            world.trace(host.number(), "starts" + (host.join() == null ? "" : ", with the join address " + host.join()));
+            world.trace(
+                    host.number(), "starts" + (host.join() == null ? "" : ", with the join address " + host.join()));
         }
-        HostIo io = new HostIo(world, process, profile, disks, () -> calm, this::untilCalm);
+        HostIoModel io = new HostIoModel(world, process, profile, disks, () -> faultsEnded, this::capToFaultPhase);
         double late = profile.rate(FaultKind.LATE_TIMERS);
         if (late > 0) {
-            profile.happened(FaultKind.LATE_TIMERS); // Recorded at once, because dozens of timers fire per second and some will be late.
+            profile.happened(
+                    FaultKind.LATE_TIMERS); // Recorded at once, because dozens of timers fire per second and some will
+            // be late.
         }
-        SimEnvironment environment =
-                new SimEnvironment(world, process, network, profile, io, () -> calm ? 0 : late, () -> forgetLog(host));
+        SimEnvironment environment = new SimEnvironment(
+                world, process, network, profile, io, () -> faultsEnded ? 0 : late, () -> forgetLog(host));
         process.run("open", () -> {
             NodeHandle node = factory.open(
                     environment,
-                    setup.options(host, event -> corruption.heard(process, event)),
+                    setup.options(host, event -> corruption.onNodeEvent(process, event)),
                     () -> process.machine(application().machine(process, setup.trouble(process))));
             process.opened(node);
         });
@@ -277,7 +283,7 @@ public final class SimCluster {
         return profile.durability != Durability.HIGH;
     }
 
-    public FaultBudget budget() {
+    public DataLossBudget budget() {
         return budget;
     }
 
@@ -285,13 +291,13 @@ public final class SimCluster {
      * Returns whether a write may be made to fail on a host. Below {@code HIGH}, its node then loses acknowledged data
      * that was not synced.
      */
-    public boolean letFail(SimHost host) {
+    public boolean allowWriteFailure(SimHost host) {
         if (!isCountedWhenWritten()) {
             return true; // This includes writes during a start.
         }
-        boolean may = host.isUp() && budget.mayForget(host);
+        boolean may = host.isUp() && budget.mayLoseData(host);
         if (may) {
-            host.willFail();
+            host.markPendingFailure();
         }
         return may;
     }
@@ -303,7 +309,7 @@ public final class SimCluster {
             return false;
         }
         process.kill();
-        bury(process, false);
+        cleanUpDeadProcess(process, false);
         forgetLog(host);
         return true;
     }
@@ -315,12 +321,14 @@ public final class SimCluster {
     }
 
     /** Cuts the power of all hosts at the same time. */
-    public void cutRack() {
+    public void cutPowerEverywhere() {
         for (SimHost host : hosts) {
             crash(host, false);
             host.powerCut(isCountedWhenWritten());
         }
-        world.trace(-1, "all hosts lose power; the surviving committed entries end at " + invariants.rackLost(hosts));
+        world.trace(
+                -1,
+                "all hosts lose power; the surviving committed entries end at " + invariants.onTotalPowerLoss(hosts));
     }
 
     /** Kills a node. A power failure also loses unsynced data. */
@@ -330,12 +338,12 @@ public final class SimCluster {
             return false;
         }
         process.kill();
-        bury(process, powerCut);
+        cleanUpDeadProcess(process, powerCut);
         return true;
     }
 
     /** Makes a node crash at one of its next I/O operations. */
-    public void crashInside(SimHost host, int operations, IoGate.Where where) {
+    public void crashDuringIo(SimHost host, int operations, IoCrashInjector.CrashPoint where) {
         SimProcess process = host.process();
         if (process != null && !host.isReverted()) {
             process.gate().arm(operations, where);
@@ -343,7 +351,7 @@ public final class SimCluster {
     }
 
     /** Makes a node crash before one of its next syncs takes effect. */
-    public void crashUnsynced(SimHost host, int syncs) {
+    public void crashBeforeSync(SimHost host, int syncs) {
         SimProcess process = host.process();
         if (process != null && !host.isReverted()) {
             process.gate().armForce(syncs);
@@ -351,7 +359,7 @@ public final class SimCluster {
     }
 
     /** Cuts the power of the first node that is between the two syncs of one write, which is a rare moment. */
-    public void crashBetween(IoGate.Device first) {
+    public void crashBetweenSyncs(IoCrashInjector.SyncTarget first) {
         for (SimHost host : hosts) {
             SimProcess process = host.process();
             if (process != null && !host.isReverted()) {
@@ -361,7 +369,7 @@ public final class SimCluster {
     }
 
     /** Handles a process that has crashed during an I/O operation. */
-    private void diedInside(SimProcess process) {
+    private void onCrashDuringIo(SimProcess process) {
         boolean powerCut = process.gate().diedBetween() || profile.happens(random, FaultKind.POWER_CUT);
         if (process.gate().diedBetween()) {
             world.trace(process.host().number(), "dies between two syncs");
@@ -375,26 +383,26 @@ public final class SimCluster {
         }
         // The disk is changed in a later event, because the node's code is still on the stack and must not see the
         // change.
-        world.plan(world.now(), Kind.FAULT, process.host().number(), 1, null, () -> {
-            bury(process, powerCut);
+        world.scheduleAt(world.now(), EventType.FAULT, process.host().number(), 1, null, () -> {
+            cleanUpDeadProcess(process, powerCut);
             startIn(random.nextLong(3_000_000 * MICRO), process.host());
         });
     }
 
-    void bury(SimProcess process, boolean wanted) {
-        if (!process.bury()) {
+    void cleanUpDeadProcess(SimProcess process, boolean wanted) {
+        if (!process.markDeathHandled()) {
             return; // The process crashed during a hanging operation, and its death was already handled.
         }
         SimHost host = process.host();
-        invariants.died(process);
+        invariants.onProcessDied(process);
         // After a failed sync, lost data stays visible until the host reboots. The operator may or may not reboot it.
-        boolean troubled =
-                process.isTroubled() && (host.disk().hasLostOwnNames() || lacksNote(host) || random.nextBoolean());
-        boolean powerCut = troubled || (wanted && (!isCountedWhenWritten() || budget.mayForget(host)));
+        boolean troubled = process.hasDiskFailed()
+                && (host.disk().hasLostTopFolderNames() || hasUnrecordedSyncFailure(host) || random.nextBoolean());
+        boolean powerCut = troubled || (wanted && (!isCountedWhenWritten() || budget.mayLoseData(host)));
         boolean founding = host.log().last().index() > 0;
         boolean lost = powerCut && host.powerCut(isCountedWhenWritten());
         if (founding && host.log().last().index() == 0) {
-            invariants.unfounded();
+            invariants.resetAfterLostBootstrap();
         }
         if (lost) {
             losses++;
@@ -411,9 +419,9 @@ public final class SimCluster {
      * Whether a sync has failed and the node crashed before it could record the failure. Only a reboot of the host
      * makes the loss visible.
      */
-    private static boolean lacksNote(SimHost host) {
+    private static boolean hasUnrecordedSyncFailure(SimHost host) {
         try {
-            NodeRecord record = host.log().isDoomed() ? NodeRecords.read(host.disk()) : null;
+            NodeRecord record = host.log().hasFailedSync() ? NodeFileReader.read(host.disk()) : null;
             return record != null && record.trusted() == NodeRecord.ALL;
         } catch (IOException e) {
             return true; // The next start finds this damage and does not trust the log.
@@ -430,7 +438,7 @@ public final class SimCluster {
             world.trace(host.number(), "is paused for " + nanos / 1_000_000 + " ms");
         }
         process.pause();
-        world.plan(world.now() + nanos, Kind.FAULT, host.number(), 3, null, () -> {
+        world.scheduleAt(world.now() + nanos, EventType.FAULT, host.number(), 3, null, () -> {
             if (process.isAlive() && process.isPaused()) {
                 world.trace(host.number(), "goes on");
                 resume(process);
@@ -440,7 +448,7 @@ public final class SimCluster {
     }
 
     private void resume(SimProcess process) {
-        invariants.stoodStill(process);
+        invariants.onProcessResumed(process);
         process.resume();
     }
 
@@ -459,7 +467,7 @@ public final class SimCluster {
         SimHost best = null;
         long term = 0;
         for (SimHost host : hosts) {
-            CoreView core = host.isGone() ? null : core(host);
+            ConsensusView core = host.isPermanentlyDown() ? null : core(host);
             if (core != null && core.role() == Role.LEADER && core.term() > term) {
                 best = host;
                 term = core.term();
@@ -469,7 +477,7 @@ public final class SimCluster {
     }
 
     @Nullable
-    public CoreView core(SimHost host) {
+    public ConsensusView core(SimHost host) {
         SimProcess process = host.process();
         return process != null && process.isAlive() ? process.core() : null;
     }
@@ -478,7 +486,7 @@ public final class SimCluster {
     @Nullable
     public SimHost host(long storeId) {
         for (SimHost host : hosts) {
-            CoreView core = core(host);
+            ConsensusView core = core(host);
             if (core != null && core.storeId() == storeId) {
                 return host;
             }
@@ -487,8 +495,8 @@ public final class SimCluster {
     }
 
     /** Whether faults may still happen. */
-    public boolean isTroubled() {
-        return !calm;
+    public boolean areFaultsActive() {
+        return !faultsEnded;
     }
 
     /** Replaces the disks of a host without a running node by empty disks. */
@@ -499,7 +507,7 @@ public final class SimCluster {
     }
 
     /** Wipes the disks of a host without a running node, and marks the host as having to join the cluster again. */
-    public void lose(SimHost host) {
+    public void loseDisks(SimHost host) {
         world.trace(host.number(), "gets an empty disk");
         wipe(host);
         host.lost(true);

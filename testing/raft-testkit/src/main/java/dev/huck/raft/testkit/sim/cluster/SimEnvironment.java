@@ -4,17 +4,17 @@ import dev.huck.raft.api.Durability;
 import dev.huck.raft.api.spi.CorruptLogException;
 import dev.huck.raft.api.spi.LogStore;
 import dev.huck.raft.api.spi.Transport;
-import dev.huck.raft.core.cluster.Limits;
-import dev.huck.raft.core.env.Disk;
-import dev.huck.raft.core.env.Environment;
-import dev.huck.raft.core.env.Stage;
-import dev.huck.raft.testkit.sim.profile.Profile;
-import dev.huck.raft.testkit.sim.world.IoCost;
+import dev.huck.raft.core.model.cluster.ConsensusLimits;
+import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.world.IoModel;
+import dev.huck.raft.testkit.sim.world.SimEventThread;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimLogStore;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
-import dev.huck.raft.testkit.sim.world.SimStage;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.io.IOException;
 import java.util.function.DoubleSupplier;
@@ -26,8 +26,8 @@ final class SimEnvironment implements Environment {
     private final SimProcess process;
     private final SimNetwork network;
     private final SimRandom random;
-    private final Profile profile;
-    private final IoCost cost;
+    private final RunProfile profile;
+    private final IoModel cost;
     private final DoubleSupplier lateTimers;
     private final Runnable logSetAside;
 
@@ -39,8 +39,8 @@ final class SimEnvironment implements Environment {
             SimWorld world,
             SimProcess process,
             SimNetwork network,
-            Profile profile,
-            IoCost cost,
+            RunProfile profile,
+            IoModel cost,
             DoubleSupplier lateTimers,
             Runnable logSetAside) {
         this.logSetAside = logSetAside;
@@ -74,7 +74,7 @@ final class SimEnvironment implements Environment {
     }
 
     @Override
-    public Limits limits() {
+    public ConsensusLimits limits() {
         return profile.limits;
     }
 
@@ -84,9 +84,9 @@ final class SimEnvironment implements Environment {
     }
 
     @Override
-    public Stage stage(String name) {
+    public EventThread newThread(String name) {
         SimRandom jitter = world.random("stage " + name + " " + process.number());
-        return new SimStage(world, process, name, name.hashCode(), jitter, lateTimers, cost::stall);
+        return new SimEventThread(world, process, name, name.hashCode(), jitter, lateTimers, cost::stall);
     }
 
     @Override
@@ -101,8 +101,10 @@ final class SimEnvironment implements Environment {
         }
         SimHost host = process.host();
         return new SimLogStore(host.log(), process.gate(), cost, acknowledged -> {
-            if (process.node() == null) { // Entries dropped during the start are lost data; entries dropped later are replaced by a leader.
-                host.forget(acknowledged);
+            if (process.node()
+                    == null) { // Entries dropped during the start are lost data; entries dropped later are replaced by
+                // a leader.
+                host.recordLostEntries(acknowledged);
             }
         });
     }

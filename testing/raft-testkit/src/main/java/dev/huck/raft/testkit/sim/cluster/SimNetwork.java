@@ -2,8 +2,8 @@ package dev.huck.raft.testkit.sim.cluster;
 
 import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.Profile;
-import dev.huck.raft.testkit.sim.world.SimEvent.Kind;
+import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.world.SimEvent.EventType;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
 import dev.huck.raft.testkit.sim.world.SimRandom;
@@ -27,16 +27,16 @@ public final class SimNetwork {
     }
 
     /** Observes every frame that is sent. */
-    interface Tap {
+    interface SendObserver {
         void sent(SimProcess from, byte[] frame);
     }
 
     /** Observes every frame that is received. */
-    interface Ear {
+    interface ReceiveObserver {
         void heard(SimProcess by, SimProcess from, long left);
     }
 
-    private static final int KEPT = 64;
+    private static final int MAX_OLD_FRAMES = 64;
 
     private final SimWorld world;
     private final Map<String, SimHost> byAddress = new HashMap<>();
@@ -49,16 +49,16 @@ public final class SimNetwork {
     private final List<byte[]>[] old;
 
     private final CRC32C checksum = new CRC32C();
-    private final Profile profile;
-    private final Corruption corruption;
-    private @Nullable Tap tap;
-    private @Nullable Ear ear;
-    private boolean calm;
+    private final RunProfile profile;
+    private final StateCorruption corruption;
+    private @Nullable SendObserver sendObserver;
+    private @Nullable ReceiveObserver receiveObserver;
+    private boolean faultsEnded;
 
     /**
      * @param corruption decides whether a frame contains corrupted state and must be dropped
      */
-    SimNetwork(SimWorld world, List<SimHost> hosts, Profile profile, Corruption corruption) {
+    SimNetwork(SimWorld world, List<SimHost> hosts, RunProfile profile, StateCorruption corruption) {
         this.corruption = corruption;
         this.world = world;
         this.profile = profile;
@@ -80,12 +80,12 @@ public final class SimNetwork {
         return made;
     }
 
-    void tap(Tap listener) {
-        this.tap = listener;
+    void sendObserver(SendObserver listener) {
+        this.sendObserver = listener;
     }
 
-    void ear(Ear listener) {
-        this.ear = listener;
+    void receiveObserver(ReceiveObserver listener) {
+        this.receiveObserver = listener;
     }
 
     /** Cuts or restores one direction of a link. */
@@ -113,12 +113,12 @@ public final class SimNetwork {
                 cut[from][to] = isolated[from][to];
             }
         }
-        calm = true;
+        faultsEnded = true;
     }
 
     void send(SimProcess sender, String address, byte[] frame) {
-        if (tap != null) {
-            tap.sent(sender, frame);
+        if (sendObserver != null) {
+            sendObserver.sent(sender, frame);
         }
         SimHost target = byAddress.get(address);
         if (target == null) {
@@ -127,53 +127,53 @@ public final class SimNetwork {
         int from = sender.host().number();
         int to = target.number();
         if (cut[from][to]
-                || (!calm && profile.happens(random, FaultKind.LOSS))
+                || (!faultsEnded && profile.happens(random, FaultKind.LOSS))
                 || corruption.wouldSpread(sender, frame)) {
             if (world.isTraced()) {
-                world.trace(from, "loses to n" + (to + 1) + " " + FrameNames.describe(frame));
+                world.trace(from, "loses to n" + (to + 1) + " " + FrameFormatter.describe(frame));
             }
             return;
         }
         if (world.isTraced()) {
-            world.trace(from, "sends to n" + (to + 1) + " " + FrameNames.describe(frame));
+            world.trace(from, "sends to n" + (to + 1) + " " + FrameFormatter.describe(frame));
         }
-        carry(sender, target, frame);
-        if (!calm) {
-            misbehave(sender, target, frame);
+        scheduleDelivery(sender, target, frame);
+        if (!faultsEnded) {
+            injectFaults(sender, target, frame);
         }
     }
 
-    private void misbehave(SimProcess sender, SimHost target, byte[] frame) {
+    private void injectFaults(SimProcess sender, SimHost target, byte[] frame) {
         if (profile.happens(random, FaultKind.DUPLICATE)) {
-            carry(sender, target, frame);
+            scheduleDelivery(sender, target, frame);
         }
         if (profile.happens(random, FaultKind.DAMAGE)) {
             byte[] damaged = frame.clone();
             damaged[random.nextInt(damaged.length)] ^= (byte) (1 << random.nextInt(8));
-            carry(sender, target, damaged);
+            scheduleDelivery(sender, target, damaged);
         }
-        if (profile.happens(random, FaultKind.STRANGER) && target.isTakenIn()) {
-            carry(null, target, Strangers.frame(frame, random));
+        if (profile.happens(random, FaultKind.STRANGER) && target.hasJoined()) {
+            scheduleDelivery(null, target, ForeignFrames.frame(frame, random));
         }
         double replays = profile.rate(FaultKind.REPLAY);
         if (replays > 0 || profile.rate(FaultKind.GHOSTS) > 0) {
             int to = target.number();
             keep(to, frame);
             if (profile.happens(random, FaultKind.REPLAY)) {
-                carry(null, target, old[to].get(random.nextInt(old[to].size())));
+                scheduleDelivery(null, target, old[to].get(random.nextInt(old[to].size())));
             }
         }
     }
 
     private void keep(int to, byte[] frame) {
         List<byte[]> kept = old[to];
-        if (kept.size() < KEPT) {
+        if (kept.size() < MAX_OLD_FRAMES) {
             kept.add(frame);
             return;
         }
         // Kept frames are rarely replaced, so that some of them get very old.
-        int place = random.nextInt(8 * KEPT);
-        if (place < KEPT) {
+        int place = random.nextInt(8 * MAX_OLD_FRAMES);
+        if (place < MAX_OLD_FRAMES) {
             kept.set(place, frame);
         }
     }
@@ -185,18 +185,18 @@ public final class SimNetwork {
      */
     public void replay(SimHost target, long within) {
         for (byte[] frame : List.copyOf(old[target.number()])) {
-            world.planIn(random.nextLong(within), Kind.FAULT, 4, () -> {
-                if (!calm) {
-                    carry(null, target, frame);
+            world.scheduleIn(random.nextLong(within), EventType.FAULT, 4, () -> {
+                if (!faultsEnded) {
+                    scheduleDelivery(null, target, frame);
                 }
             });
         }
     }
 
-    private void carry(@Nullable SimProcess sender, SimHost target, byte[] frame) {
+    private void scheduleDelivery(@Nullable SimProcess sender, SimHost target, byte[] frame) {
         long left = world.now();
         long arrival = left + profile.minDelay + random.exponential(profile.meanDelay);
-        if (!calm && profile.happens(random, FaultKind.DELAY)) {
+        if (!faultsEnded && profile.happens(random, FaultKind.DELAY)) {
             arrival += random.nextLong(20 * profile.meanDelay + 100_000_000L);
         } else if (sender != null && !profile.happens(random, FaultKind.REORDER)) {
             int from = sender.host().number();
@@ -208,8 +208,8 @@ public final class SimNetwork {
         }
         checksum.reset();
         checksum.update(frame, 0, frame.length);
-        world.plan(arrival, Kind.FRAME, target.number(), checksum.getValue(), null, () -> {
-            if (sender == null || sender.livedAt(left)) {
+        world.scheduleAt(arrival, EventType.FRAME, target.number(), checksum.getValue(), null, () -> {
+            if (sender == null || sender.wasAliveAt(left)) {
                 arrive(sender, target, frame, left);
             }
         });
@@ -221,7 +221,13 @@ public final class SimNetwork {
             return;
         }
         if (process.isPaused()) {
-            world.plan(world.now(), Kind.FRAME, target.number(), 0, process, () -> arrive(sender, target, frame, left));
+            world.scheduleAt(
+                    world.now(),
+                    EventType.FRAME,
+                    target.number(),
+                    0,
+                    process,
+                    () -> arrive(sender, target, frame, left));
             return;
         }
         Gateway gateway = process.gateway();
@@ -229,10 +235,10 @@ public final class SimNetwork {
             return;
         }
         if (world.isTraced()) {
-            world.trace(target.number(), "gets " + FrameNames.describe(frame));
+            world.trace(target.number(), "gets " + FrameFormatter.describe(frame));
         }
-        if (sender != null && ear != null) {
-            ear.heard(process, sender, left);
+        if (sender != null && receiveObserver != null) {
+            receiveObserver.heard(process, sender, left);
         }
         process.run("network", () -> gateway.received(frame));
     }

@@ -42,10 +42,10 @@ public record RunSpec(long seed, Set<FaultKind> faults, long millis, @Nullable S
     /**
      * Returns the same run with a shorter phase of faults.
      *
-     * @param most maximum duration of the faults in milliseconds
+     * @param maxMillis maximum duration of the faults in milliseconds
      */
-    public RunSpec withMillis(long most) {
-        return new RunSpec(seed, faults, most, only);
+    public RunSpec withMillis(long maxMillis) {
+        return new RunSpec(seed, faults, maxMillis, only);
     }
 
     /** Returns the same run with only some of the single faults. */

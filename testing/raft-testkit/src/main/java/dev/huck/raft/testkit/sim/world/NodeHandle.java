@@ -1,28 +1,28 @@
 package dev.huck.raft.testkit.sim.world;
 
 import dev.huck.raft.api.Node;
-import dev.huck.raft.core.check.CoreView;
-import dev.huck.raft.core.check.NodeView;
-import dev.huck.raft.core.consensus.Held;
+import dev.huck.raft.core.consensus.ConsensusMemoryUsage;
+import dev.huck.raft.core.consensus.invariant.ConsensusView;
+import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
 
 /** A running node, with access to the state of its consensus core. */
 public interface NodeHandle {
 
     Node node();
 
-    CoreView core();
+    ConsensusView core();
 
     /** The core's memory use according to its own counters. */
-    Held held();
+    ConsensusMemoryUsage memoryUsage();
 
     /** The core's memory use, counted again from scratch. */
-    Held heldAnew();
+    ConsensusMemoryUsage recomputeMemoryUsage();
 
     /** Whether the core threw an exception in the middle of a step. */
     boolean isBroken();
 
     /** The memory use of the node outside its core. */
-    NodeView memory();
+    NodeMemoryView memory();
 
     /** Begins to stop the node as {@link Node#close} does, without waiting until it has stopped. */
     void stop();

@@ -4,8 +4,8 @@ import dev.huck.raft.api.Command;
 import dev.huck.raft.api.spi.ClientConnection;
 import dev.huck.raft.api.spi.ReplySink;
 import dev.huck.raft.api.spi.Session;
-import dev.huck.raft.core.contract.ConnectionView;
-import dev.huck.raft.testkit.sim.world.SimEvent.Kind;
+import dev.huck.raft.core.engine.ConnectionMemoryView;
+import dev.huck.raft.testkit.sim.world.SimEvent.EventType;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -18,21 +18,21 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimConnection implements ClientConnection {
     /** The client's end of a connection, which receives replies and the notice that the connection was closed. */
-    public interface Peer {
+    public interface ClientEndpoint {
         void replied(SimConnection connection, List<SimReply> replies);
 
         void closed(SimConnection connection);
     }
 
     /** One client in this many reads slowly: its connection is not writable while replies are in flight. */
-    private static final int SLOW = 8;
+    private static final int SLOW_CLIENT_INTERVAL = 8;
 
     private final SimWorld world;
     private final SimProcess process;
-    private final Peer client;
+    private final ClientEndpoint client;
     private final int number;
     private final SimRandom random;
-    private final Sink sink = new Sink();
+    private final ReplyCollector sink = new ReplyCollector();
     private final Deque<List<Command>> unread = new ArrayDeque<>();
     private List<SimReply> written = new ArrayList<>();
     private @Nullable Session session;
@@ -50,7 +50,7 @@ public final class SimConnection implements ClientConnection {
     /** When the last data for the client was sent. */
     private long lastLeft;
 
-    public SimConnection(SimWorld world, SimProcess process, Peer client, int number, SimRandom random) {
+    public SimConnection(SimWorld world, SimProcess process, ClientEndpoint client, int number, SimRandom random) {
         this.world = world;
         this.process = process;
         this.client = client;
@@ -60,7 +60,7 @@ public final class SimConnection implements ClientConnection {
 
     /** Starts to connect. The client may send immediately. */
     public void connect() {
-        toServer(Kind.CONNECTION, 0, () -> {
+        toServer(EventType.CONNECTION, 0, () -> {
             if (process.gateway() == null || !process.servesClients()) {
                 close();
                 return;
@@ -72,16 +72,16 @@ public final class SimConnection implements ClientConnection {
 
     /** Sends several commands from the client at once. */
     public void send(List<Command> commands, long detail) {
-        toServer(Kind.COMMANDS, detail, () -> {
+        toServer(EventType.COMMANDS, detail, () -> {
             unread.add(commands);
             readAll();
         });
     }
 
     /** Closes the connection from the client's side. */
-    public void leave() {
+    public void closeFromClient() {
         open = false;
-        toServer(Kind.CONNECTION, 1, this::endSession);
+        toServer(EventType.CONNECTION, 1, this::endSession);
     }
 
     /** Breaks the connection because the process has died. The client may not notice if the whole host lost power. */
@@ -93,20 +93,21 @@ public final class SimConnection implements ClientConnection {
     }
 
     /** Whether the node reads from this connection. */
-    public boolean isRead() {
+    public boolean isReading() {
         return reading;
     }
 
     /** Returns a view of the node's handler for this connection; null until the node has accepted the connection. */
     @Nullable
-    public ConnectionView held() {
-        return session instanceof ConnectionView view ? view : null;
+    public ConnectionMemoryView view() {
+        return session instanceof ConnectionMemoryView view ? view : null;
     }
 
-    private void toServer(Kind kind, long detail, Runnable action) {
+    private void toServer(EventType kind, long detail, Runnable action) {
         lastToServer = Math.max(world.now() + delay(), lastToServer + 1);
         long about = ((long) number << 40) ^ detail;
-        world.plan(lastToServer, kind, process.host().number(), about, process, () -> process.run("network", action));
+        world.scheduleAt(
+                lastToServer, kind, process.host().number(), about, process, () -> process.run("network", action));
     }
 
     private void readAll() {
@@ -145,16 +146,16 @@ public final class SimConnection implements ClientConnection {
         List<SimReply> replies = written;
         written = new ArrayList<>();
         repliesOnTheWay++;
-        toClient(Kind.REPLIES, replies.size(), () -> {
+        toClient(EventType.REPLIES, replies.size(), () -> {
             if (--repliesOnTheWay == 0 && isSlow()) {
-                toServer(Kind.CONNECTION, 2, this::caughtUp);
+                toServer(EventType.CONNECTION, 2, this::caughtUp);
             }
             client.replied(this, replies);
         });
     }
 
     private boolean isSlow() {
-        return number % SLOW == 0;
+        return number % SLOW_CLIENT_INTERVAL == 0;
     }
 
     private void caughtUp() {
@@ -168,12 +169,12 @@ public final class SimConnection implements ClientConnection {
         return !isSlow() || repliesOnTheWay == 0 || isClosedByNode;
     }
 
-    private void toClient(Kind kind, long detail, Runnable action) {
-        long left = leaves();
+    private void toClient(EventType kind, long detail, Runnable action) {
+        long left = departureTime();
         lastToClient = Math.max(left + delay(), lastToClient + 1);
         long about = ((long) number << 40) ^ detail;
-        world.plan(lastToClient, kind, -1, about, null, () -> {
-            if (open && process.livedAt(left)) {
+        world.scheduleAt(lastToClient, kind, -1, about, null, () -> {
+            if (open && process.wasAliveAt(left)) {
                 action.run();
             }
         });
@@ -183,9 +184,9 @@ public final class SimConnection implements ClientConnection {
     public void setReading(boolean on) {
         reading = on;
         if (on && !unread.isEmpty()) {
-            world.plan(
+            world.scheduleAt(
                     world.now(),
-                    Kind.COMMANDS,
+                    EventType.COMMANDS,
                     process.host().number(),
                     number,
                     process,
@@ -202,10 +203,10 @@ public final class SimConnection implements ClientConnection {
     }
 
     private void closeClient() {
-        long left = process.isAlive() ? leaves() : 0;
+        long left = process.isAlive() ? departureTime() : 0;
         lastToClient = Math.max(world.now() + delay(), lastToClient + 1);
-        world.plan(lastToClient, Kind.CONNECTION, -1, number, null, () -> {
-            if (open && process.livedAt(left)) {
+        world.scheduleAt(lastToClient, EventType.CONNECTION, -1, number, null, () -> {
+            if (open && process.wasAliveAt(left)) {
                 open = false;
                 client.closed(this);
             }
@@ -217,7 +218,7 @@ public final class SimConnection implements ClientConnection {
      * at the moment it begins, so its output may be due in the future, and is lost if the process dies before then. The
      * same applies to any data that other threads write after that output.
      */
-    private long leaves() {
+    private long departureTime() {
         lastLeft = Math.max(lastLeft, world.now());
         return lastLeft;
     }
@@ -230,7 +231,7 @@ public final class SimConnection implements ClientConnection {
      * Collects replies until they are flushed. An array, map or set is recorded only as a placeholder, without its
      * elements.
      */
-    private final class Sink implements ReplySink {
+    private final class ReplyCollector implements ReplySink {
         /** Number of missing elements for each open aggregate, innermost last. */
         private final Deque<Integer> pending = new ArrayDeque<>();
 

@@ -1,6 +1,6 @@
 package dev.huck.raft.testkit.sim.world;
 
-import dev.huck.raft.core.env.Disk;
+import dev.huck.raft.core.platform.env.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -26,20 +26,20 @@ public final class SimDisk {
     /** Whether a sync of a folder has failed. The folder's changes stay visible, but no later sync writes them. */
     private boolean namesLost;
 
-    private boolean ownNamesLost;
+    private boolean topFolderNamesLost;
 
     /** An unsynced change of a folder: removes a name, adds a name, or both. */
-    private record NameChange(@Nullable String gone, @Nullable String come, @Nullable Inode inode) {
+    private record NameChange(@Nullable String oldName, @Nullable String newName, @Nullable Inode inode) {
         boolean isIn(String folder) {
-            return folderOf(gone != null ? gone : String.valueOf(come)).equals(folder);
+            return folderOf(oldName != null ? oldName : String.valueOf(newName)).equals(folder);
         }
 
         void applyTo(TreeMap<String, Inode> names) {
-            if (gone != null) {
-                names.remove(gone);
+            if (oldName != null) {
+                names.remove(oldName);
             }
-            if (come != null && inode != null) {
-                names.put(come, inode);
+            if (newName != null && inode != null) {
+                names.put(newName, inode);
             }
         }
     }
@@ -162,7 +162,7 @@ public final class SimDisk {
         }
         unforced.clear();
         namesLost = false;
-        ownNamesLost = false;
+        topFolderNamesLost = false;
         files.clear();
         files.putAll(durableNames);
         for (Inode inode : files.values()) {
@@ -186,8 +186,8 @@ public final class SimDisk {
     }
 
     /** Whether some visible names in the top folder will never reach the disk unless they are created again. */
-    public boolean hasLostOwnNames() {
-        return ownNamesLost;
+    public boolean hasLostTopFolderNames() {
+        return topFolderNamesLost;
     }
 
     /** Whether a bit of a file was flipped since its creation. */
@@ -218,7 +218,7 @@ public final class SimDisk {
     /** Replaces the disk with an empty one. */
     public void wipe() {
         namesLost = false;
-        ownNamesLost = false;
+        topFolderNamesLost = false;
         files.clear();
         durableNames.clear();
         unforced.clear();
@@ -298,8 +298,8 @@ public final class SimDisk {
      * @param gate the process's crash injector
      * @param cost decides the duration and failures of each operation
      */
-    public Disk mount(IoGate gate, IoCost cost) {
-        return new Mounted(gate, cost);
+    public Disk mount(IoCrashInjector gate, IoModel cost) {
+        return new MountedDisk(gate, cost);
     }
 
     private static boolean isIn(String folder, String name) {
@@ -316,11 +316,11 @@ public final class SimDisk {
         unforced.add(change);
     }
 
-    private final class Mounted implements Disk {
-        private final IoGate gate;
-        private final IoCost cost;
+    private final class MountedDisk implements Disk {
+        private final IoCrashInjector gate;
+        private final IoModel cost;
 
-        Mounted(IoGate gate, IoCost cost) {
+        MountedDisk(IoCrashInjector gate, IoModel cost) {
             this.gate = gate;
             this.cost = cost;
         }
@@ -352,7 +352,7 @@ public final class SimDisk {
                 change(new NameChange(null, name, inode));
             }
             gate.leave();
-            return new Opened(gate, cost, inode);
+            return new OpenFile(gate, cost, inode);
         }
 
         @Override
@@ -378,10 +378,10 @@ public final class SimDisk {
         @Override
         public void forceFolder(String folder) throws IOException {
             begin(true);
-            IOException trouble = cost.syncFails(IoGate.Device.FILE);
+            IOException trouble = cost.syncFails(IoCrashInjector.SyncTarget.FILE);
             if (trouble != null) {
                 namesLost |= unforced.removeIf(change -> change.isIn(folder));
-                ownNamesLost |= folder.isEmpty();
+                topFolderNamesLost |= folder.isEmpty();
                 throw trouble;
             }
             unforced.removeIf(change -> {
@@ -406,19 +406,19 @@ public final class SimDisk {
         private void begin(boolean force) {
             cost.spend(force);
             if (force) {
-                gate.enterForce(IoGate.Device.FILE);
+                gate.enterForce(IoCrashInjector.SyncTarget.FILE);
             } else if (gate.enter()) {
                 throw gate.crash();
             }
         }
     }
 
-    private static final class Opened implements Disk.File {
-        private final IoGate gate;
-        private final IoCost cost;
+    private static final class OpenFile implements Disk.File {
+        private final IoCrashInjector gate;
+        private final IoModel cost;
         private final Inode inode;
 
-        Opened(IoGate gate, IoCost cost, Inode inode) {
+        OpenFile(IoCrashInjector gate, IoModel cost, Inode inode) {
             this.gate = gate;
             this.cost = cost;
             this.inode = inode;
@@ -480,8 +480,8 @@ public final class SimDisk {
         @Override
         public void force() throws IOException {
             cost.spend(true);
-            gate.enterForce(IoGate.Device.FILE);
-            IOException trouble = cost.syncFails(IoGate.Device.FILE);
+            gate.enterForce(IoCrashInjector.SyncTarget.FILE);
+            IOException trouble = cost.syncFails(IoCrashInjector.SyncTarget.FILE);
             if (trouble != null) {
                 inode.failForce();
                 throw trouble;

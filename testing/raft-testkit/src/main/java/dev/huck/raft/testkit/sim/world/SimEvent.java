@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** An event at a moment of virtual time. Events of the same moment run in the order of their creation. */
 public final class SimEvent {
     /** The kind of an event, for the trace and its hash. */
-    public enum Kind {
+    public enum EventType {
         /** A simulated thread runs a task. */
         TASK(1),
         /** A node's timer fires. */
@@ -30,14 +30,14 @@ public final class SimEvent {
         /** The kind's code in the trace hash. */
         final int code;
 
-        Kind(int code) {
+        EventType(int code) {
             this.code = code;
         }
     }
 
     long at;
     long sequence;
-    public final Kind kind;
+    public final EventType kind;
     /** The node's number, for the trace; -1 for none. */
     final int host;
     /** Identifies the event's content, for the trace hash. */
@@ -48,7 +48,14 @@ public final class SimEvent {
     final Runnable action;
     boolean cancelled;
 
-    SimEvent(long at, long sequence, Kind kind, int host, long detail, @Nullable SimProcess process, Runnable action) {
+    SimEvent(
+            long at,
+            long sequence,
+            EventType kind,
+            int host,
+            long detail,
+            @Nullable SimProcess process,
+            Runnable action) {
         this.at = at;
         this.sequence = sequence;
         this.kind = kind;
@@ -60,7 +67,7 @@ public final class SimEvent {
 
     /** Whether this event is a task of the thread with the given name. */
     public boolean isTaskOf(String stage) {
-        return kind == Kind.TASK && detail == stage.hashCode();
+        return kind == EventType.TASK && detail == stage.hashCode();
     }
 
     boolean isBefore(SimEvent other) {

@@ -1,9 +1,9 @@
 package dev.huck.raft.testkit.sim.world;
 
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.check.CoreView;
-import dev.huck.raft.core.cluster.Configuration;
-import dev.huck.raft.core.entry.Entries;
+import dev.huck.raft.core.consensus.invariant.ConsensusView;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ public final class SimHost {
     private long clockPpm;
     private long wallOffset;
     private int boot;
-    private final DiskTrouble trouble = new DiskTrouble();
+    private final DiskFaultState diskFaults = new DiskFaultState();
     /** Whether one copy of the node file is damaged. If a write then tears the other copy, the node can't start. */
     private boolean rotten;
     /** Whether the disk was lost, so that the node must not start until it is told to join. */
@@ -76,7 +76,7 @@ public final class SimHost {
     }
 
     /** Whether the given address is or was this host's address. */
-    public boolean wasAt(String at) {
+    public boolean hasOrHadAddress(String at) {
         return at.substring(at.lastIndexOf('.')).equals(address.substring(address.lastIndexOf('.')));
     }
 
@@ -130,7 +130,7 @@ public final class SimHost {
      * Upgrades the node after it was refused because of its old build. Returns false at the third refusal, when the
      * build can't be the reason; a second refusal may belong to an earlier start.
      */
-    public boolean takeNewestBuild() {
+    public boolean upgradeToNewestBuild() {
         protocolMax = 0;
         machineMax = 2;
         return ++refusals < 3;
@@ -146,11 +146,11 @@ public final class SimHost {
     }
 
     /** Whether the node has been started before. */
-    public boolean isFormed() {
+    public boolean hasStartedBefore() {
         return formed;
     }
 
-    public void formed() {
+    public void markStarted() {
         formed = true;
     }
 
@@ -174,8 +174,8 @@ public final class SimHost {
         return rottenCopy;
     }
 
-    public DiskTrouble trouble() {
-        return trouble;
+    public DiskFaultState diskFaults() {
+        return diskFaults;
     }
 
     public boolean isRotten() {
@@ -187,7 +187,7 @@ public final class SimHost {
     }
 
     /** Returns the names of the complete, undamaged snapshots that would survive a power failure. */
-    public List<String> wholeSnapshots() {
+    public List<String> intactSnapshots() {
         return disk.durableNames("snapshots").stream()
                 .filter(name -> isSnapshot(name) && !disk.isRotten(name))
                 .toList();
@@ -196,7 +196,7 @@ public final class SimHost {
     /** Whether the log has compacted entries that no intact snapshot covers. */
     public boolean lacksSnapshot() {
         return log.base().index() > 0
-                && wholeSnapshots().stream()
+                && intactSnapshots().stream()
                         .noneMatch(name -> snapshotIndex(name) >= log.base().index());
     }
 
@@ -214,18 +214,18 @@ public final class SimHost {
      */
     private boolean trustsRottenSnapshot() {
         long newest = durableSnapshot();
-        return newest > 0 && wholeSnapshots().stream().noneMatch(name -> snapshotIndex(name) == newest);
+        return newest > 0 && intactSnapshots().stream().noneMatch(name -> snapshotIndex(name) == newest);
     }
 
     /** Whether the node has detected damage on its disks and must stop. */
-    boolean hasMetDamage() {
+    boolean hasDetectedDamage() {
         return log.isFoundDamaged() || lacksSnapshot();
     }
 
     /** Records that the node has started, which repaired the node file and dropped untrusted data. */
     void started() {
-        suspect |= failing && !trouble.isArmed();
-        failing &= trouble.isArmed();
+        suspect |= failing && !diskFaults.isArmed();
+        failing &= diskFaults.isArmed();
         rottenCopy = -1;
         rotten = false;
     }
@@ -254,11 +254,11 @@ public final class SimHost {
         return Long.parseLong(name.substring(name.lastIndexOf('-') + 1));
     }
 
-    public boolean isGone() {
+    public boolean isPermanentlyDown() {
         return gone;
     }
 
-    public void goAway() {
+    public void markPermanentlyDown() {
         gone = true;
     }
 
@@ -372,7 +372,7 @@ public final class SimHost {
         List<LogPosition> before = log.acknowledged();
         boolean lost = log.powerCut(random);
         suspect |= counted;
-        forget(before);
+        recordLostEntries(before);
         lost |= disk.powerCut(random);
         boot++;
         // The reboot restarts the monotonic clock.
@@ -381,13 +381,13 @@ public final class SimHost {
     }
 
     /** Deletes the log and no other file. */
-    public void loseLog(SimLog.Observer observer) {
+    public void loseLog(SimLog.LogObserver observer) {
         List<LogPosition> before = log.acknowledged();
         log = new SimLog();
         log.observer(observer);
         suspect = true;
         hasLostLog = true;
-        forget(before);
+        recordLostEntries(before);
     }
 
     /** Whether the node has lost its whole log and has not recovered yet. */
@@ -396,7 +396,7 @@ public final class SimHost {
     }
 
     /** Records the entries that the node had acknowledged, if some of them are lost. */
-    public void forget(List<LogPosition> before) {
+    public void recordLostEntries(List<LogPosition> before) {
         long covered = durableSnapshot();
         if (forgotten.isEmpty()
                 && before.stream().anyMatch(at -> at.index() > covered && !log.holds(at.index(), at.term()))) {
@@ -406,29 +406,29 @@ public final class SimHost {
     }
 
     /** Whether entries that the node acknowledged may be missing and have not been recovered. */
-    public boolean isSuspect() {
+    public boolean mayHaveLostEntries() {
         return suspect || failing;
     }
 
     /** Whether the node must fetch the entries that it may have lost. */
-    public boolean hasForgotten() {
+    public boolean needsRecovery() {
         return suspect;
     }
 
     /** Records that a write or a sync will fail, after which the next start may drop acknowledged entries. */
-    public void willFail() {
+    public void markPendingFailure() {
         failing = true;
     }
 
     /** Whether an injected failure of a write or a sync is still pending. */
-    public boolean isToFail() {
+    public boolean hasPendingFailure() {
         return failing;
     }
 
     /** Repairs the host's disk. */
-    public void mend() {
-        trouble.mend();
-        failing &= log.mayLose();
+    public void repairDisk() {
+        diskFaults.repair();
+        failing &= log.hasUntrustedEntries();
     }
 
     /** Returns the entries that the node had acknowledged when it lost some of them. */
@@ -437,7 +437,7 @@ public final class SimHost {
     }
 
     /** Records that the node has recovered all its acknowledged entries, or claims to have. */
-    public void remembers() {
+    public void markRecovered() {
         suspect = false;
         hasLostLog = false;
         forgotten = List.of();
@@ -449,7 +449,7 @@ public final class SimHost {
      *
      * @param synced whether the entry must be synced; a configuration entry always must
      */
-    public boolean vouchesFor(long index, long term, boolean synced) {
+    public boolean countsAsAcknowledged(long index, long term, boolean synced) {
         if (!forgotten.isEmpty()) {
             return forgotten.contains(new LogPosition(index, term))
                     || index < forgotten.get(0).index();
@@ -466,7 +466,7 @@ public final class SimHost {
         long logged = log.configurationAtMost(log.last().index());
         Configuration held = logged == 0
                 ? configuration
-                : Entries.configuration(logged, log.get(logged).payload());
+                : LogEntryCodec.configuration(logged, log.get(logged).payload());
         if (backupDisk == null && !held.members().isEmpty() && !isOfOneVoter(held)) {
             backupDisk = disk.copy();
             backupLog = log.copy();
@@ -481,7 +481,7 @@ public final class SimHost {
     }
 
     /** Restores the old copy of the disks. Returns false if there is no copy. */
-    public boolean revert(SimLog.Observer observer) {
+    public boolean revert(SimLog.LogObserver observer) {
         SimDisk oldDisk = backupDisk;
         SimLog oldLog = backupLog;
         if (oldDisk == null || oldLog == null) {
@@ -519,8 +519,8 @@ public final class SimHost {
      * Whether the node already belongs to the cluster. A node that waits to be added accepts frames from any cluster
      * that knows its random id.
      */
-    public boolean isTakenIn() {
-        CoreView core = process == null ? null : process.core();
+    public boolean hasJoined() {
+        ConsensusView core = process == null ? null : process.core();
         return core != null && core.term() > 0;
     }
 
@@ -530,13 +530,13 @@ public final class SimHost {
     }
 
     /** Replaces the disks with empty ones. */
-    public void wipe(SimLog.Observer observer) {
+    public void wipe(SimLog.LogObserver observer) {
         disk.wipe();
         configuration = Configuration.EMPTY;
         refusals = 0;
         rotten = false;
-        remembers();
-        trouble.mend(); // The pending failure belonged to the old disk.
+        markRecovered();
+        diskFaults.repair(); // The pending failure belonged to the old disk.
         failing = false;
         reverted = false;
         copyOf = number;

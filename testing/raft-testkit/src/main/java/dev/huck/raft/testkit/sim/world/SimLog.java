@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.sim.world;
 
 import dev.huck.raft.api.spi.LogEntry;
 import dev.huck.raft.api.spi.LogPosition;
-import dev.huck.raft.core.entry.Entries;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -15,9 +15,9 @@ import java.util.TreeSet;
  */
 public final class SimLog {
     /** Is notified of the log changes that the invariant checks depend on. */
-    public interface Observer {
+    public interface LogObserver {
         /** Ignores all changes. */
-        Observer NONE = new Observer() {
+        LogObserver NONE = new LogObserver() {
             @Override
             public void appended(LogPosition previous, LogEntry entry) {}
 
@@ -37,7 +37,7 @@ public final class SimLog {
     /** The indexes of entries whose records don't match their checksums. */
     private final TreeSet<Long> rotten = new TreeSet<>();
 
-    private Observer observer = Observer.NONE;
+    private LogObserver observer = LogObserver.NONE;
     private LogPosition base = LogPosition.START;
     private long syncedLast;
     private long acknowledged;
@@ -45,7 +45,7 @@ public final class SimLog {
     /**
      * Whether a sync has failed. Later syncs report success but have no effect until the lost data is written again.
      */
-    private boolean doomed;
+    private boolean syncFailed;
     /** Whether synced entries are missing from the end, which is detected when the log is opened. */
     private boolean cutOff;
     /** Whether a read has found the damage. */
@@ -119,7 +119,7 @@ public final class SimLog {
         return found && isDamaged();
     }
 
-    public void observer(Observer watcher) {
+    public void observer(LogObserver watcher) {
         this.observer = watcher;
     }
 
@@ -169,7 +169,7 @@ public final class SimLog {
     boolean isConfiguration(long index) {
         return index > base.index()
                 && index <= lastIndex()
-                && Entries.type(get(index).payload()) == Entries.CONFIGURATION;
+                && LogEntryCodec.type(get(index).payload()) == LogEntryCodec.CONFIGURATION;
     }
 
     /** Records that the node has acknowledged the entries up to an index. */
@@ -213,7 +213,9 @@ public final class SimLog {
     }
 
     void truncateSuffix(long from) {
-        boolean isKept = isFoundDamaged(); // Entries truncated to repair damage are not reported as dropped, because the node keeps the intact ones elsewhere.
+        boolean isKept =
+                isFoundDamaged(); // Entries truncated to repair damage are not reported as dropped, because the node
+        // keeps the intact ones elsewhere.
         int keep = (int) (from - base.index() - 1);
         List<LogEntry> tail = entries.subList(keep, entries.size());
         List<LogEntry> gone = List.copyOf(tail);
@@ -224,13 +226,13 @@ public final class SimLog {
         List<Long> damaged = List.copyOf(rotten.tailSet(from));
         rotten.tailSet(from).clear();
         acknowledged = Math.min(acknowledged, from - 1);
-        gone.forEach(this::leave);
+        gone.forEach(this::subtractSize);
         gone.stream()
                 .filter(entry -> !isKept && (!opened || entry.index() <= trusted))
                 .forEach(observer::dropped);
-        redo();
+        clearFailureIfRepaired();
         unsynced.addLast(() -> {
-            gone.forEach(this::comeBack);
+            gone.forEach(this::addSize);
             entries.addAll(gone);
             rotten.addAll(damaged);
             syncedLast = synced;
@@ -244,9 +246,9 @@ public final class SimLog {
         List<LogEntry> gone = List.copyOf(head);
         base = position(gone.get(gone.size() - 1));
         head.clear();
-        gone.forEach(this::leave);
+        gone.forEach(this::subtractSize);
         unsynced.addLast(() -> {
-            gone.forEach(this::comeBack);
+            gone.forEach(this::addSize);
             entries.addAll(0, gone);
             base = before;
         });
@@ -264,7 +266,7 @@ public final class SimLog {
         rotten.clear();
         base = newBase;
         syncedLast = newBase.index();
-        redo();
+        clearFailureIfRepaired();
         for (LogEntry entry : gone) {
             if (entry.index() > newBase.index() && !isKept) {
                 observer.dropped(entry);
@@ -272,7 +274,7 @@ public final class SimLog {
         }
         unsynced.addLast(() -> {
             entries.addAll(gone);
-            gone.forEach(this::comeBack);
+            gone.forEach(this::addSize);
             rotten.addAll(damaged);
             base = before;
             syncedLast = synced;
@@ -288,7 +290,7 @@ public final class SimLog {
     }
 
     void sync() {
-        if (!doomed) {
+        if (!syncFailed) {
             unsynced.clear();
             syncedLast = last().index();
             lastAtSync = syncedLast;
@@ -297,7 +299,7 @@ public final class SimLog {
     }
 
     void failSync() {
-        doomed = true;
+        syncFailed = true;
         failWrite();
     }
 
@@ -313,23 +315,23 @@ public final class SimLog {
      */
     void open() {
         opened = true;
-        redo();
+        clearFailureIfRepaired();
     }
 
     /** Whether a sync has failed and its data is still visible. */
-    public boolean isDoomed() {
-        return doomed;
+    public boolean hasFailedSync() {
+        return syncFailed;
     }
 
     /** Whether a write or a sync has failed and the affected entries are still in the log. */
-    boolean mayLose() {
+    boolean hasUntrustedEntries() {
         return trusted < Long.MAX_VALUE;
     }
 
     /** Clears the failure state once the affected entries have been removed from the reopened log. */
-    private void redo() {
+    private void clearFailureIfRepaired() {
         if (opened && last().index() <= syncedLast) {
-            doomed = false;
+            syncFailed = false;
         }
         if (opened && last().index() <= trusted) {
             trusted = Long.MAX_VALUE;
@@ -338,8 +340,8 @@ public final class SimLog {
 
     /** Loses a random number of the latest unsynced changes. Returns whether any were lost. */
     boolean powerCut(SimRandom random) {
-        int lost = unsynced.isEmpty() ? 0 : doomed ? unsynced.size() : random.nextInt(unsynced.size() + 1);
-        doomed = false;
+        int lost = unsynced.isEmpty() ? 0 : syncFailed ? unsynced.size() : random.nextInt(unsynced.size() + 1);
+        syncFailed = false;
         for (int i = 0; i < lost; i++) {
             unsynced.removeLast().run();
         }
@@ -347,11 +349,11 @@ public final class SimLog {
         return lost > 0;
     }
 
-    private void leave(LogEntry entry) {
+    private void subtractSize(LogEntry entry) {
         bytes -= entry.cost();
     }
 
-    private void comeBack(LogEntry entry) {
+    private void addSize(LogEntry entry) {
         bytes += entry.cost();
     }
 

@@ -15,22 +15,22 @@ import java.util.function.Predicate;
  */
 public final class SimLogStore implements LogStore {
     private final SimLog log;
-    private final IoGate gate;
-    private final IoCost cost;
-    private final Consumer<List<LogPosition>> forgets;
+    private final IoCrashInjector gate;
+    private final IoModel cost;
+    private final Consumer<List<LogPosition>> onPossibleLoss;
 
-    public SimLogStore(SimLog log, IoGate gate, IoCost cost) {
+    public SimLogStore(SimLog log, IoCrashInjector gate, IoModel cost) {
         this(log, gate, cost, acknowledged -> {});
     }
 
     /**
      * Opens the log.
      *
-     * @param forgets is called after each truncation or reset with the entries that had been acknowledged, if the log
+     * @param onPossibleLoss is called after each truncation or reset with the entries that had been acknowledged, if the log
      *     had failed or was damaged
      */
-    public SimLogStore(SimLog log, IoGate gate, IoCost cost, Consumer<List<LogPosition>> forgets) {
-        this.forgets = forgets;
+    public SimLogStore(SimLog log, IoCrashInjector gate, IoModel cost, Consumer<List<LogPosition>> onPossibleLoss) {
+        this.onPossibleLoss = onPossibleLoss;
         this.log = log;
         this.gate = gate;
         this.cost = cost;
@@ -72,7 +72,7 @@ public final class SimLogStore implements LogStore {
         check(from > log.base().index(), "entry " + from + " is not above the base " + log.base());
         begin(false);
         if (from <= log.last().index()) {
-            forgetting(() -> log.truncateSuffix(from));
+            changeReportingLoss(() -> log.truncateSuffix(from));
         }
         gate.leave();
     }
@@ -90,20 +90,20 @@ public final class SimLogStore implements LogStore {
     @Override
     public void reset(LogPosition base) throws IOException {
         begin(false);
-        forgetting(() -> log.reset(base));
+        changeReportingLoss(() -> log.reset(base));
         gate.leave();
     }
 
-    private void forgetting(Runnable change) {
-        List<LogPosition> before = log.mayLose() || log.isFoundDamaged() ? log.acknowledged() : List.of();
+    private void changeReportingLoss(Runnable change) {
+        List<LogPosition> before = log.hasUntrustedEntries() || log.isFoundDamaged() ? log.acknowledged() : List.of();
         change.run();
-        forgets.accept(before);
+        onPossibleLoss.accept(before);
     }
 
     @Override
     public void sync() throws IOException {
         begin(true);
-        IOException trouble = cost.syncFails(IoGate.Device.LOG);
+        IOException trouble = cost.syncFails(IoCrashInjector.SyncTarget.LOG);
         if (trouble != null) {
             log.failSync();
             throw trouble;
@@ -152,7 +152,7 @@ public final class SimLogStore implements LogStore {
     private void begin(boolean force) throws IOException {
         cost.spend(force);
         if (force) {
-            gate.enterForce(IoGate.Device.LOG);
+            gate.enterForce(IoCrashInjector.SyncTarget.LOG);
             return;
         }
         if (gate.enter()) {

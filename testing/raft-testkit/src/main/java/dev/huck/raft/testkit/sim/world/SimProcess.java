@@ -4,7 +4,7 @@ import dev.huck.raft.api.HuckException;
 import dev.huck.raft.api.Machine;
 import dev.huck.raft.api.Role;
 import dev.huck.raft.api.spi.Gateway;
-import dev.huck.raft.core.check.CoreView;
+import dev.huck.raft.core.consensus.invariant.ConsensusView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -21,7 +21,7 @@ public final class SimProcess {
     private final SimWorld world;
     private final SimHost host;
     private final int number;
-    private final IoGate gate;
+    private final IoCrashInjector gate;
     private final Consumer<SimProcess> gaveUp;
     private final List<SimConnection> connections = new ArrayList<>();
     private @Nullable Gateway gateway;
@@ -35,7 +35,7 @@ public final class SimProcess {
     private boolean paused;
     private long pausedAt;
     private boolean troubled;
-    private boolean buried;
+    private boolean isDeathHandled;
     private Runnable broken = () -> {};
     private BooleanSupplier outdated = () -> false;
 
@@ -50,7 +50,7 @@ public final class SimProcess {
         this.host = host;
         this.number = number;
         this.gaveUp = gaveUp;
-        this.gate = new IoGate(() -> {
+        this.gate = new IoCrashInjector(() -> {
             kill();
             died.accept(this);
         });
@@ -64,7 +64,7 @@ public final class SimProcess {
         return number;
     }
 
-    public IoGate gate() {
+    public IoCrashInjector gate() {
         return gate;
     }
 
@@ -83,7 +83,7 @@ public final class SimProcess {
     }
 
     /** Whether the process was still alive at this time, so that data due to leave then was really sent. */
-    public boolean livedAt(long time) {
+    public boolean wasAliveAt(long time) {
         return time <= diedAt;
     }
 
@@ -113,15 +113,15 @@ public final class SimProcess {
     }
 
     /** Records that the process's death has been handled. Returns false if that was recorded before. */
-    public boolean bury() {
-        boolean first = !buried;
-        buried = true;
+    public boolean markDeathHandled() {
+        boolean first = !isDeathHandled;
+        isDeathHandled = true;
         return first;
     }
 
     /** Whether the process died during an I/O operation and its death has not been handled yet. */
     public boolean isDying() {
-        return !alive && !buried;
+        return !alive && !isDeathHandled;
     }
 
     /** Delays an event until the process is resumed. */
@@ -159,14 +159,14 @@ public final class SimProcess {
         if (node == null) {
             return; // The node could not be opened. It reports the reason after it has closed all its resources.
         }
-        if (isTroubled() || host.hasMetDamage()) {
-            breakDown();
+        if (hasDiskFailed() || host.hasDetectedDamage()) {
+            stopAfterDiskFailure();
             return;
         }
-        CoreView core = core();
+        ConsensusView core = core();
         if (core == null || core.configuration().member(core.storeId()) != null) {
             // This runs in a separate event, because the node reports the reason only after it has stopped.
-            world.plan(world.now(), SimEvent.Kind.CONTROL, host.number(), 0, null, this::stoppedByItself);
+            world.scheduleAt(world.now(), SimEvent.EventType.CONTROL, host.number(), 0, null, this::stoppedByItself);
         } else {
             world.trace(host.number(), "gives up: it is no member");
             kill();
@@ -207,11 +207,11 @@ public final class SimProcess {
     }
 
     /** Records that a disk operation has failed, so the node is allowed to stop by itself. */
-    public void troubled() {
+    public void markDiskFailed() {
         troubled = true;
     }
 
-    public boolean isTroubled() {
+    public boolean hasDiskFailed() {
         return troubled;
     }
 
@@ -224,13 +224,13 @@ public final class SimProcess {
     }
 
     /** Sets the action to run after the node has stopped by itself because its disk failed. */
-    public void onBroken(Runnable action) {
+    public void onDiskFailureStop(Runnable action) {
         this.broken = action;
     }
 
-    private void breakDown() {
+    private void stopAfterDiskFailure() {
         if (alive) {
-            world.trace(host.number(), isTroubled() ? "stops: its disk failed" : "stops: its disk is damaged");
+            world.trace(host.number(), hasDiskFailed() ? "stops: its disk failed" : "stops: its disk is damaged");
             kill();
             broken.run();
         }
@@ -256,7 +256,7 @@ public final class SimProcess {
     }
 
     @Nullable
-    public CoreView core() {
+    public ConsensusView core() {
         return node == null ? null : node.core();
     }
 
@@ -291,10 +291,10 @@ public final class SimProcess {
 
     /** Handles an exception thrown by a node's task. */
     void failed(String stage, Throwable cause) {
-        if (stage.equals("open") && cause instanceof HuckException && (isTroubled() || host.isRotten())) {
+        if (stage.equals("open") && cause instanceof HuckException && (hasDiskFailed() || host.isRotten())) {
             world.trace(host.number(), "can't start: " + cause.getMessage());
-            troubled();
-            breakDown();
+            markDiskFailed();
+            stopAfterDiskFailure();
             return;
         }
         if (stage.equals("open") && isBuildTooOld(cause) && outdated.getAsBoolean()) {

@@ -1,6 +1,6 @@
 package dev.huck.raft.testkit.sim.world;
 
-import dev.huck.raft.testkit.sim.world.SimEvent.Kind;
+import dev.huck.raft.testkit.sim.world.SimEvent.EventType;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimWorld {
     /** Is called after each event of the simulation. */
-    public interface Observer {
+    public interface EventObserver {
         void after(SimEvent event);
     }
 
-    private final EventQueue queue = new EventQueue();
+    private final SimEventQueue queue = new SimEventQueue();
     private final long seed;
     private final @Nullable Consumer<String> trace;
-    private @Nullable Observer observer;
+    private @Nullable EventObserver observer;
     private @Nullable String violation;
     private long now;
     private long spent;
@@ -40,14 +40,14 @@ public final class SimWorld {
     /**
      * Returns the random generator for one purpose.
      *
-     * @param concern the purpose's name
+     * @param purpose the purpose's name
      * @return a new generator that always starts with the same numbers
      */
-    public SimRandom random(String concern) {
-        return SimRandom.of(seed, concern);
+    public SimRandom random(String purpose) {
+        return SimRandom.of(seed, purpose);
     }
 
-    public void observer(Observer watcher) {
+    public void observer(EventObserver watcher) {
         this.observer = watcher;
     }
 
@@ -65,7 +65,7 @@ public final class SimWorld {
      *
      * @return nanoseconds since the start
      */
-    public long begun() {
+    public long eventStartNanos() {
         return now;
     }
 
@@ -85,7 +85,8 @@ public final class SimWorld {
      * @param detail identifies the event's content, for the trace hash
      * @param process the event is skipped if this process is dead by then; null for none
      */
-    public SimEvent plan(long at, Kind kind, int host, long detail, @Nullable SimProcess process, Runnable action) {
+    public SimEvent scheduleAt(
+            long at, EventType kind, int host, long detail, @Nullable SimProcess process, Runnable action) {
         SimEvent event = new SimEvent(Math.max(at, now), sequence++, kind, host, detail, process, action);
         queue.add(event);
         return event;
@@ -97,8 +98,8 @@ public final class SimWorld {
      * @param delay the time from now
      * @param detail identifies the event's content, for the trace hash
      */
-    public void planIn(long delay, Kind kind, long detail, Runnable action) {
-        plan(now() + delay, kind, -1, detail, null, action);
+    public void scheduleIn(long delay, EventType kind, long detail, Runnable action) {
+        scheduleAt(now() + delay, kind, -1, detail, null, action);
     }
 
     /** Reschedules an event of a paused process for now, after all events that were deferred before it. */
@@ -120,7 +121,7 @@ public final class SimWorld {
                 return false;
             }
             if (isDue(event)) {
-                happen(event);
+                runEvent(event);
                 return violation == null;
             }
         }
@@ -139,13 +140,13 @@ public final class SimWorld {
         return true;
     }
 
-    private void happen(SimEvent event) {
+    private void runEvent(SimEvent event) {
         now = event.at;
         spent = 0;
         events++;
-        note(now);
-        note(((long) event.kind.code << 32) | (event.host + 1));
-        note(event.detail);
+        addToHash(now);
+        addToHash(((long) event.kind.code << 32) | (event.host + 1));
+        addToHash(event.detail);
         event.action.run();
         if (observer != null) {
             observer.after(event);
@@ -154,7 +155,7 @@ public final class SimWorld {
         spent = 0;
     }
 
-    private void note(long value) {
+    private void addToHash(long value) {
         hash = SimRandom.mix(hash * 31 + value);
     }
 

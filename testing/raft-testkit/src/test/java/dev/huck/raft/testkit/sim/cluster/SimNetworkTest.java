@@ -10,11 +10,11 @@ import dev.huck.raft.api.spi.Gateway;
 import dev.huck.raft.api.spi.Lane;
 import dev.huck.raft.api.spi.Session;
 import dev.huck.raft.testkit.sim.profile.FaultKind;
-import dev.huck.raft.testkit.sim.profile.Profile;
+import dev.huck.raft.testkit.sim.profile.RunProfile;
 import dev.huck.raft.testkit.sim.world.SimEvent;
+import dev.huck.raft.testkit.sim.world.SimEventThread;
 import dev.huck.raft.testkit.sim.world.SimHost;
 import dev.huck.raft.testkit.sim.world.SimProcess;
-import dev.huck.raft.testkit.sim.world.SimStage;
 import dev.huck.raft.testkit.sim.world.SimWorld;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void framesOfOneLinkArriveInOrderWhenNothingIsBroken() {
+    void framesOfOneLinkArriveInOrderWithoutFaults() {
         SimNetwork network = network(0, 0, 0);
         start(1);
         SimTransport from = transport(network, 0);
@@ -43,7 +43,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void framesAreLostRepeatedAndOvertakeWhenTheProfileSaysSo() {
+    void framesAreLostDuplicatedAndReorderedAccordingToProfile() {
         SimNetwork network = network(0.3, 0.3, 0.5);
         start(1);
         SimTransport from = transport(network, 0);
@@ -58,7 +58,7 @@ class SimNetworkTest {
     }
 
     @Test
-    void cutIsOneWay() {
+    void cutLinkBlocksOnlyOneDirection() {
         SimNetwork network = network(0, 0, 0);
         start(0);
         start(1);
@@ -70,29 +70,29 @@ class SimNetworkTest {
     }
 
     @Test
-    void nothingLeavesAProcessAfterItsDeath() {
+    void frameDueAfterSendersDeathIsNotDelivered() {
         SimNetwork network = network(0, 0, 0);
         start(1);
         SimProcess dying = start(0);
         SimTransport from = new SimTransport(dying, network);
-        SimStage stage = new SimStage(world, dying, "log", 0, world.random("stage"), () -> 0, name -> 0);
+        SimEventThread stage = new SimEventThread(world, dying, "log", 0, world.random("stage"), () -> 0, name -> 0);
         stage.execute(() -> {
             // After this slow operation the frame leaves a second later, and by then the process is dead.
             world.spend(1_000_000_000L);
             from.send("h1:1", Lane.CONTROL, new byte[] {1});
         });
-        world.planIn(500_000_000L, SimEvent.Kind.FAULT, 0, dying::kill);
+        world.scheduleIn(500_000_000L, SimEvent.EventType.FAULT, 0, dying::kill);
         run();
         assertEquals(List.of(), got);
     }
 
     @Test
-    void frameToAPausedProcessWaitsForIt() {
+    void frameToPausedProcessIsDeliveredWhenProcessResumes() {
         SimNetwork network = network(0, 0, 0);
         SimProcess process = start(1);
         process.pause();
         transport(network, 0).send("h1:1", Lane.CONTROL, new byte[] {1});
-        world.planIn(1_000_000_000L, SimEvent.Kind.CONTROL, 0, () -> {
+        world.scheduleIn(1_000_000_000L, SimEvent.EventType.CONTROL, 0, () -> {
             assertEquals(List.of(), got);
             process.resume();
         });
@@ -101,9 +101,9 @@ class SimNetworkTest {
     }
 
     @Test
-    void damagedFrameIsACopy() {
+    void damagedFrameIsAnExtraCopyAndOriginalIsUnchanged() {
         byte[] frame = {1, 2, 3, 4};
-        SimNetwork network = new SimNetwork(world, hosts, profile(0, 0, 0, 1), new Corruption(world));
+        SimNetwork network = new SimNetwork(world, hosts, profile(0, 0, 0, 1), new StateCorruption(world));
         start(1);
         transport(network, 0).send("h1:1", Lane.CONTROL, frame);
         run();
@@ -112,11 +112,11 @@ class SimNetworkTest {
     }
 
     private SimNetwork network(double loss, double duplicates, double reorder) {
-        return new SimNetwork(world, hosts, profile(loss, duplicates, reorder, 0), new Corruption(world));
+        return new SimNetwork(world, hosts, profile(loss, duplicates, reorder, 0), new StateCorruption(world));
     }
 
-    private static Profile profile(double loss, double duplicates, double reorder, double damage) {
-        return new Profile()
+    private static RunProfile profile(double loss, double duplicates, double reorder, double damage) {
+        return new RunProfile()
                 .rate(FaultKind.LOSS, loss)
                 .rate(FaultKind.DUPLICATE, duplicates)
                 .rate(FaultKind.REORDER, reorder)

@@ -14,7 +14,7 @@ class FaultKindTest {
     private static final int SEEDS = 250;
 
     @Test
-    void everyKindHappensWithinSomeHundredSeeds() {
+    void everyKindOfFaultOccursWithinAFewHundredSeeds() {
         Set<FaultKind> missing = EnumSet.allOf(FaultKind.class);
         for (int seed = 1; seed <= SEEDS && !missing.isEmpty(); seed++) {
             Simulation run = new Simulation(RunSpec.of(seed), null);

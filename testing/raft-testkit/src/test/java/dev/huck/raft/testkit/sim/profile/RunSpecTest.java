@@ -23,35 +23,37 @@ class RunSpecTest {
                 "--seed 9 --faults crash --millis 1 --only crash.1,crash.12",
                 "--seed 9 --only none"
             })
-    void isReadAsItIsWritten(String line) {
+    void runSpecRoundTripsThroughItsTextFormat(String line) {
         assertEquals(line, RunSpec.parse(line).toString());
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"", "--faults crash", "--seed", "--seed 1 --faults krash", "--seed 1 --only crash", "--sed 1"})
-    void whatIsNoRunIsRefused(String line) {
+    void invalidRunSpecIsRejected(String line) {
         assertThrows(IllegalArgumentException.class, () -> RunSpec.parse(line));
     }
 
     @Test
-    void kindsThatAreLeftOutDoNotHappen() {
+    void excludedKindsOfFaultsAreNotInjected() {
         Simulation quiet = new Simulation(RunSpec.of(5).withFaults(Set.of()), null);
         quiet.run();
-        assertEquals(List.of(), quiet.happened());
+        assertEquals(List.of(), quiet.injectedFaults());
         Simulation some = new Simulation(RunSpec.of(5).withFaults(EnumSet.of(FaultKind.CRASH)), null);
         some.run();
-        assertTrue(some.happened().stream().allMatch(one -> one.startsWith("crash.")), some.happened()::toString);
-        assertNotEquals(List.of(), some.happened());
+        assertTrue(
+                some.injectedFaults().stream().allMatch(one -> one.startsWith("crash.")),
+                some.injectedFaults()::toString);
+        assertNotEquals(List.of(), some.injectedFaults());
     }
 
     @Test
-    void occurrencesThatAreLeftOutDoNotMoveTheOthers() {
+    void omittingSomeFaultsDoesNotChangeTheOtherFaults() {
         Simulation all = new Simulation(RunSpec.of(5), null);
         all.run();
-        List<String> kept = all.happened().subList(0, all.happened().size() / 2);
+        List<String> kept = all.injectedFaults().subList(0, all.injectedFaults().size() / 2);
         Simulation some = new Simulation(RunSpec.of(5).withOnly(Set.copyOf(kept)), null);
         some.run();
-        assertEquals(kept, some.happened());
+        assertEquals(kept, some.injectedFaults());
     }
 }

@@ -2,7 +2,7 @@ package dev.huck.raft.testkit.sim.world;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.huck.raft.core.env.Stage;
+import dev.huck.raft.core.platform.env.EventThread;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,12 +14,15 @@ class SimConnectionTest {
     private final SimWorld world = new SimWorld(1, null);
     private final SimHost host = new SimHost(0, "a:1", world.random("host"));
     private final SimProcess process = new SimProcess(world, host, 0, dead -> {}, dead -> {});
-    private final Stage slow = new SimStage(world, process, "machine", 1, world.random("machine"), () -> 0, name -> 0);
-    private final Stage fast = new SimStage(world, process, "network", 2, world.random("network"), () -> 0, name -> 0);
+    private final EventThread slow =
+            new SimEventThread(world, process, "machine", 1, world.random("machine"), () -> 0, name -> 0);
+    private final EventThread fast =
+            new SimEventThread(world, process, "network", 2, world.random("network"), () -> 0, name -> 0);
     private final List<String> heard = new ArrayList<>();
-    private final SimConnection connection = new SimConnection(world, process, new Client(), 1, world.random("client"));
+    private final SimConnection connection =
+            new SimConnection(world, process, new RecordingClient(), 1, world.random("client"));
 
-    private final class Client implements SimConnection.Peer {
+    private final class RecordingClient implements SimConnection.ClientEndpoint {
         @Override
         public void replied(SimConnection from, List<SimReply> replies) {
             replies.forEach(reply -> heard.add(String.valueOf(reply.text())));
@@ -32,7 +35,7 @@ class SimConnectionTest {
     }
 
     @BeforeEach
-    void aSlowTaskAnswersAndAFastOneBehindIt() {
+    void scheduleSlowThenFastReply() {
         slow.execute(() -> {
             world.spend(500 * MILLI);
             reply("first");
@@ -56,14 +59,14 @@ class SimConnectionTest {
     }
 
     @Test
-    void nothingArrivesWithoutWhatWasWrittenBeforeIt() {
-        world.planIn(200 * MILLI, SimEvent.Kind.FAULT, 0, process::kill);
+    void replyIsLostIfAnEarlierReplyWasLostInACrash() {
+        world.scheduleIn(200 * MILLI, SimEvent.EventType.FAULT, 0, process::kill);
         run();
         assertEquals(List.of(), heard);
     }
 
     @Test
-    void aConnectionIsNotClosedBeforeWhatWasWrittenArrives() {
+    void clientSeesCloseOnlyAfterAllWrittenReplies() {
         fast.schedule(60 * MILLI, connection::close);
         run();
         assertEquals(List.of("first", "second", "closed"), heard);

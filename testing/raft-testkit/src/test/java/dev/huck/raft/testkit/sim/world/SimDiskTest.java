@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.huck.raft.core.env.Disk;
+import dev.huck.raft.core.platform.env.Disk;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 
 class SimDiskTest {
     private final SimDisk disk = new SimDisk();
-    private final Disk mounted = disk.mount(new IoGate(() -> {}), IoCost.NONE);
+    private final Disk mounted = disk.mount(new IoCrashInjector(() -> {}), IoModel.NONE);
 
     @Test
-    void forcedBytesUnderAForcedNameSurviveAnyPowerCut() throws IOException {
+    void syncedFileWithSyncedNameSurvivesAnyPowerFailure() throws IOException {
         write(mounted, "a", bytes(1, 3000));
         mounted.open("a").force();
         mounted.forceFolder("");
@@ -30,11 +30,11 @@ class SimDiskTest {
     }
 
     @Test
-    void blocksThatWereNotForcedAreKeptLostOrTornEachByItself() throws IOException {
+    void unsyncedBlocksAreKeptLostOrTornIndependently() throws IOException {
         Set<String> fates = new TreeSet<>();
         for (int seed = 0; seed < 200; seed++) {
             SimDisk fresh = new SimDisk();
-            Disk files = fresh.mount(new IoGate(() -> {}), IoCost.NONE);
+            Disk files = fresh.mount(new IoCrashInjector(() -> {}), IoModel.NONE);
             write(files, "a", bytes(1, 1024));
             files.open("a").force();
             files.forceFolder("");
@@ -58,12 +58,12 @@ class SimDiskTest {
     }
 
     @Test
-    void nameThatWasNotForcedMayBeLostThoughItsBytesWereForced() throws IOException {
+    void syncedFileMayBeLostIfItsFolderWasNotSynced() throws IOException {
         boolean kept = false;
         boolean lost = false;
         for (int seed = 0; seed < 50; seed++) {
             SimDisk fresh = new SimDisk();
-            Disk files = fresh.mount(new IoGate(() -> {}), IoCost.NONE);
+            Disk files = fresh.mount(new IoCrashInjector(() -> {}), IoModel.NONE);
             write(files, "a", bytes(1, 10));
             files.open("a").force();
             fresh.powerCut(new SimRandom(seed));
@@ -75,10 +75,10 @@ class SimDiskTest {
     }
 
     @Test
-    void renameIsAtomicAndReplacesOnlyWhenItSurvives() throws IOException {
+    void unsyncedRenameIsKeptOrLostAtomically() throws IOException {
         for (int seed = 0; seed < 50; seed++) {
             SimDisk fresh = new SimDisk();
-            Disk files = fresh.mount(new IoGate(() -> {}), IoCost.NONE);
+            Disk files = fresh.mount(new IoCrashInjector(() -> {}), IoModel.NONE);
             write(files, "a", bytes(1, 10));
             files.open("a").force();
             write(files, "a.tmp", bytes(2, 10));
@@ -93,9 +93,9 @@ class SimDiskTest {
     }
 
     @Test
-    void killedProcessLosesNothingThatItWrote() throws IOException {
-        IoGate gate = new IoGate(() -> {});
-        Disk files = disk.mount(gate, IoCost.NONE);
+    void killedProcessLosesNoWrittenData() throws IOException {
+        IoCrashInjector gate = new IoCrashInjector(() -> {});
+        Disk files = disk.mount(gate, IoModel.NONE);
         write(files, "a", bytes(1, 700));
         gate.shut();
         assertThrows(SimulatedCrash.class, () -> files.open("a"));
@@ -103,28 +103,30 @@ class SimDiskTest {
     }
 
     @Test
-    void crashInsideAWriteLeavesAPartOfIt() throws IOException {
-        IoGate gate = new IoGate(() -> {});
-        Disk files = disk.mount(gate, IoCost.NONE);
+    void crashDuringWriteLeavesPartOfTheData() throws IOException {
+        IoCrashInjector gate = new IoCrashInjector(() -> {});
+        Disk files = disk.mount(gate, IoModel.NONE);
         Disk.File file = files.open("a");
-        gate.arm(1, IoGate.Where.INSIDE);
+        gate.arm(1, IoCrashInjector.CrashPoint.INSIDE);
         assertThrows(SimulatedCrash.class, () -> file.write(0, bytes(1, 700), 0, 700));
         assertEquals(350, read("a").length);
     }
 
     @Test
-    void crashBeforeAnOperationLeavesNothingOfItAndAfterAllOfIt() throws IOException {
-        for (IoGate.Where where : List.of(IoGate.Where.BEFORE, IoGate.Where.AFTER)) {
-            IoGate gate = new IoGate(() -> {});
-            Disk files = disk.mount(gate, IoCost.NONE);
+    void crashBeforeOperationUndoesItAndCrashAfterOperationKeepsIt() throws IOException {
+        for (IoCrashInjector.CrashPoint where :
+                List.of(IoCrashInjector.CrashPoint.BEFORE, IoCrashInjector.CrashPoint.AFTER)) {
+            IoCrashInjector gate = new IoCrashInjector(() -> {});
+            Disk files = disk.mount(gate, IoModel.NONE);
             gate.arm(1, where);
             assertThrows(SimulatedCrash.class, () -> files.open("new-" + where));
-            assertEquals(where == IoGate.Where.AFTER, mounted.list("").contains("new-" + where));
+            assertEquals(
+                    where == IoCrashInjector.CrashPoint.AFTER, mounted.list("").contains("new-" + where));
         }
     }
 
     @Test
-    void forceOfOneFolderDoesNotVouchForAnother() throws IOException {
+    void syncOfOneFolderDoesNotSyncAnotherFolder() throws IOException {
         write(mounted, "folder/a", bytes(1, 10));
         mounted.forceFolder("");
         assertFalse(disk.afterPowerCut().names().contains("folder/a"));
@@ -133,12 +135,12 @@ class SimDiskTest {
     }
 
     @Test
-    void whatAPowerCutWouldLeaveIsSeenWithoutCuttingIt() throws IOException {
+    void powerFailurePreviewDoesNotChangeTheDisk() throws IOException {
         write(mounted, "a", bytes(1, 10));
         mounted.open("a").force();
         mounted.forceFolder("");
         write(mounted, "a", bytes(2, 10));
-        Disk left = disk.afterPowerCut().mount(new IoGate(() -> {}), IoCost.NONE);
+        Disk left = disk.afterPowerCut().mount(new IoCrashInjector(() -> {}), IoModel.NONE);
         assertArrayEquals(bytes(1, 10), read(left, "a"));
         assertArrayEquals(bytes(2, 10), read("a"));
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SimHostTest {
     @ParameterizedTest
     @ValueSource(longs = {-400_000, -45_000, 0, 45_000, 400_000})
-    void aClockThatIsSlowOrFastNeverRunsBack(long ppm) {
+    void driftingClockNeverRunsBackwards(long ppm) {
         SimHost host = new SimHost(0, "h:1", SimRandom.of(1, "host"));
         host.drift(ppm);
         long before = host.monotonic(0);

@@ -18,17 +18,17 @@ import org.junit.jupiter.api.Test;
 
 class SimLogTest {
     private final SimLog log = new SimLog();
-    private final IoGate gate = new IoGate(() -> {});
-    private final SimLogStore store = new SimLogStore(log, gate, IoCost.NONE);
+    private final IoCrashInjector gate = new IoCrashInjector(() -> {});
+    private final SimLogStore store = new SimLogStore(log, gate, IoModel.NONE);
 
     @Test
-    void powerCutLeavesThePrefixOfChangesThatWasSyncedAndMaybeMore() throws IOException {
+    void powerFailureKeepsAllSyncedChangesAndAPrefixOfTheRest() throws IOException {
         SplittableRandom random = new SplittableRandom(3);
         for (int round = 0; round < 500; round++) {
             SimLog log = new SimLog();
-            SimLogStore store = new SimLogStore(log, new IoGate(() -> {}), IoCost.NONE);
+            SimLogStore store = new SimLogStore(log, new IoCrashInjector(() -> {}), IoModel.NONE);
             List<String> states = new ArrayList<>();
-            states.add(picture(log));
+            states.add(describe(log));
             int synced = 0;
             for (int step = 0; step < 12; step++) {
                 int before = states.size();
@@ -37,10 +37,10 @@ class SimLogTest {
                     store.sync();
                     synced = before;
                 }
-                states.add(picture(log));
+                states.add(describe(log));
             }
             log.powerCut(new SimRandom(round));
-            String left = picture(log);
+            String left = describe(log);
             assertTrue(states.subList(synced, states.size()).contains(left), () -> left + " is none of " + states);
         }
     }
@@ -61,7 +61,7 @@ class SimLogTest {
         }
     }
 
-    private static String picture(SimLog log) throws IOException {
+    private static String describe(SimLog log) throws IOException {
         StringBuilder text = new StringBuilder(log.base() + ":" + log.bytes());
         for (long i = log.base().index() + 1; i <= log.last().index(); i++) {
             text.append(' ').append(log.get(i).term());
@@ -70,11 +70,11 @@ class SimLogTest {
     }
 
     @Test
-    void everyNumberOfLostEntriesHappens() throws IOException {
+    void powerFailureCanLoseAnyNumberOfUnsyncedEntries() throws IOException {
         Set<Long> left = new TreeSet<>();
         for (int seed = 0; seed < 100; seed++) {
             SimLog log = new SimLog();
-            new SimLogStore(log, new IoGate(() -> {}), IoCost.NONE)
+            new SimLogStore(log, new IoCrashInjector(() -> {}), IoModel.NONE)
                     .append(List.of(entry(1, 1), entry(2, 1), entry(3, 1)));
             log.powerCut(new SimRandom(seed));
             left.add(log.last().index());
@@ -83,7 +83,7 @@ class SimLogTest {
     }
 
     @Test
-    void entryIsHeldDurablyOnlyOnceSynced() throws IOException {
+    void entryIsDurableOnlyAfterSync() throws IOException {
         store.append(List.of(entry(1, 1)));
         assertFalse(log.holdsDurably(1, 1));
         store.sync();
@@ -95,20 +95,20 @@ class SimLogTest {
 
     @Test
     void crashInsideAnAppendLeavesAPrefixOfTheEntries() throws IOException {
-        gate.arm(1, IoGate.Where.INSIDE);
+        gate.arm(1, IoCrashInjector.CrashPoint.INSIDE);
         assertThrows(SimulatedCrash.class, () -> store.append(List.of(entry(1, 1), entry(2, 1))));
         assertEquals(1, log.last().index());
     }
 
     @Test
-    void deadProcessChangesNothing() throws IOException {
+    void deadProcessCannotChangeTheLog() throws IOException {
         gate.shut();
         assertThrows(SimulatedCrash.class, () -> store.append(List.of(entry(1, 1))));
         assertEquals(0, log.last().index());
     }
 
     @Test
-    void anEntryThatRottedIsReportedAndNotHandedOver() throws IOException {
+    void damagedEntryIsReportedAndNotReturned() throws IOException {
         store.append(List.of(entry(1, 1), entry(2, 1), entry(3, 1)));
         assertFalse(log.rot(new SimRandom(7)), "what is not synced can't rot");
         store.sync();
@@ -125,7 +125,7 @@ class SimLogTest {
     }
 
     @Test
-    void entriesMustFollow() throws IOException {
+    void appendOfNonConsecutiveEntryIsRejected() throws IOException {
         assertThrows(IllegalArgumentException.class, () -> store.append(List.of(entry(2, 1))));
     }
 

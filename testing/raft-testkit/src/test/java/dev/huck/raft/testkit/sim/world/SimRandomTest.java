@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class SimRandomTest {
 
     @Test
-    void numbersAreTheSameOnEveryJdk() {
+    void randomNumbersAreTheSameOnEveryJdk() {
         SimRandom random = SimRandom.of(1, "network");
         long hash = 0;
         for (int i = 0; i < 1000; i++) {
@@ -27,7 +27,7 @@ class SimRandomTest {
     private static final String EXPECTED = "6b00743c5bb25722";
 
     @Test
-    void concernsDrawDifferentNumbers() {
+    void generatorsForDifferentPurposesOrSeedsDiffer() {
         assertNotEquals(
                 SimRandom.of(1, "network").nextLong(), SimRandom.of(1, "disks").nextLong());
         assertNotEquals(

@@ -1,0 +1,80 @@
+package dev.huck.bench.parts;
+
+import dev.huck.example.clone.CloneMachine;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.ReadHandler;
+import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.engine.reply.ReplyGuard;
+import dev.huck.raft.core.model.entry.EntryCommandReader;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.machine.CommandContext;
+import dev.huck.raft.core.server.machine.RecordingApplier;
+import dev.huck.raft.core.server.machine.StateDigest;
+import dev.huck.raft.core.server.machine.StateMachineFault;
+import dev.huck.raft.core.server.machine.WriteExecutor;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Runs commands on the Redis clone's state machine as {@link StateMachineRunner} does when no client waits for the replies.
+ */
+final class StateMachineHarness {
+    private final CloneMachine machine = new CloneMachine();
+    private final WriteExecutor pass = new WriteExecutor();
+    private final RecordingApplier applier = new RecordingApplier();
+    private final CommandContext context = new CommandContext();
+    private final ReplyGuard discardedReply = new ReplyGuard(() -> {});
+    private final StateDigest digest = new StateDigest();
+    private long index;
+
+    /** Applies log entries with these payloads in order. */
+    void apply(List<byte[]> payloads) throws StateMachineFault {
+        for (byte[] payload : payloads) {
+            apply(new LogEntry(++index, 1, payload));
+        }
+    }
+
+    private void apply(LogEntry entry) throws StateMachineFault {
+        EntryCommandReader commands = LogEntryCodec.reader(entry.payload());
+        context.beginEntry(
+                entry.index(),
+                entry.term(),
+                commands.count(),
+                LogEntryCodec.stamp(entry.payload()),
+                LogEntryCodec.seed(entry.payload()),
+                context.nanos());
+        for (int ordinal = 0; commands.next(); ordinal++) {
+            context.moveTo(ordinal);
+            discardedReply.begin(null);
+            pass.run(machine, commands.command(), context, null, discardedReply);
+            digest.result(discardedReply.resultHash(), discardedReply.alternateHash());
+            discardedReply.end(commands.command());
+        }
+        digest.applied(entry);
+    }
+
+    /** Routes and executes a read command, and returns a hash of its result. */
+    long read(Command command) throws IOException {
+        applier.reset();
+        machine.command(applier, command);
+        ReadHandler reader = applier.reader();
+        if (reader == null) {
+            throw new IllegalArgumentException(command + " reads nothing");
+        }
+        discardedReply.begin(null);
+        reader.run(context, command, discardedReply);
+        discardedReply.end(command);
+        return discardedReply.resultHash();
+    }
+
+    Snapshot capture() {
+        return machine.snapshot();
+    }
+
+    /** Returns the digest of all applied entries and their results. */
+    long digest() {
+        return digest.value();
+    }
+}

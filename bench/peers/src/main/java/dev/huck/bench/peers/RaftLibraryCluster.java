@@ -1,0 +1,80 @@
+package dev.huck.bench.peers;
+
+import com.google.gson.Gson;
+import dev.huck.bench.cluster.BenchmarkHost;
+import dev.huck.harness.Await;
+import dev.huck.harness.ChildProcesses;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Three nodes of one Raft library, each in its own process. */
+final class RaftLibraryCluster implements AutoCloseable {
+    private static final int NODES = 3;
+
+    private final ChildProcesses children;
+    private final List<PeerProcessHandle> nodes = new ArrayList<>();
+    private long commands;
+
+    RaftLibraryCluster(ChildProcesses children, Path folder, RaftLibrary library) throws IOException {
+        this.children = children;
+        List<Integer> ports = BenchmarkHost.freePorts(NODES);
+        try {
+            for (int i = 0; i < NODES; i++) {
+                nodes.add(
+                        new PeerProcessHandle(children, library, new PeerNodeConfig(i, ports, folder.resolve("" + i))));
+            }
+            leader();
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private PeerProcessHandle leader() throws IOException {
+        return Await.retrying("leader", () -> {
+            for (PeerProcessHandle node : nodes) {
+                if (Boolean.parseBoolean(node.ask(PeerProcessMain.LEADS))) {
+                    return node;
+                }
+            }
+            return null;
+        });
+    }
+
+    /** Makes the leader keep the given number of commands in flight for the given time, and measures the cluster. */
+    ClusterMeasurement load(int outstanding, Duration time) throws IOException {
+        PeerProcessHandle leader = leader();
+        Duration before = cpuTime();
+        String answer = leader.ask(PeerProcessMain.LOAD + " " + outstanding + " " + time.toMillis());
+        Duration used = cpuTime().minus(before);
+        LoadMeasurement served = new Gson().fromJson(answer, LoadMeasurement.class);
+        if (served.failure() != null) {
+            throw new IOException("a command has failed: " + served.failure());
+        }
+        commands += served.commands();
+        return new ClusterMeasurement(
+                served.perSecond(), served.p50(), served.p99(), used.toNanos() / 1e3 / served.commands());
+    }
+
+    /** Verifies that every node has applied every command exactly once. */
+    void verifyAppliedOnce() throws IOException {
+        for (PeerProcessHandle node : nodes) {
+            Await.retrying("node that has applied " + commands + " commands", () -> {
+                String sum = node.ask(PeerProcessMain.SUM);
+                return sum.equals("" + commands) ? sum : null;
+            });
+        }
+    }
+
+    private Duration cpuTime() {
+        return nodes.stream().map(PeerProcessHandle::cpuTime).reduce(Duration.ZERO, Duration::plus);
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(node -> children.kill(node.process()));
+    }
+}

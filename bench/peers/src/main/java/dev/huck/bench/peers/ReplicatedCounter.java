@@ -1,0 +1,33 @@
+package dev.huck.bench.peers;
+
+import java.nio.ByteBuffer;
+
+/**
+ * The replicated state: a counter that each command increments, so its value is the number of commands that a node has
+ * applied.
+ */
+final class ReplicatedCounter {
+    private static final int COMMAND_BYTES = 100;
+
+    private volatile long value;
+
+    /** Returns the command that all libraries replicate: 100 bytes, the size of a small record. */
+    static byte[] command() {
+        return ByteBuffer.allocate(COMMAND_BYTES).putLong(1).array();
+    }
+
+    /** Applies a command. Only one thread may call this at a time. */
+    @SuppressWarnings("NonAtomicVolatileUpdate")
+    long add(ByteBuffer command) {
+        return value += command.getLong(command.position());
+    }
+
+    /** Restores the counter from a snapshot. */
+    void set(long restored) {
+        value = restored;
+    }
+
+    long get() {
+        return value;
+    }
+}

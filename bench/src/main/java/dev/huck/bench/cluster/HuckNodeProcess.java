@@ -1,0 +1,101 @@
+package dev.huck.bench.cluster;
+
+import dev.huck.bench.load.OneShotClient;
+import dev.huck.bench.load.ResourceMonitor;
+import dev.huck.harness.Await;
+import dev.huck.harness.ChildProcesses;
+import dev.huck.harness.NodeProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** A node of the clone in its own process. It keeps its port when it is restarted. */
+public final class HuckNodeProcess implements ServerUnderTest {
+    private final Path folder;
+    private final boolean isSecure;
+    private final NodeProcess process;
+
+    /**
+     * Starts a node without waiting for it.
+     *
+     * @param folder the folder for the node's data and output; existing data is reused
+     */
+    public HuckNodeProcess(ChildProcesses children, NodeLauncher launcher, Path folder, List<String> options)
+            throws IOException {
+        this.folder = folder;
+        isSecure = options.contains("--tls-cert");
+        process = launcher.node(folder, BenchmarkHost.freePort(), options).startedBy(children);
+        process.launch();
+    }
+
+    @Override
+    public String address() {
+        return (isSecure ? "tls://" : "") + plainAddress();
+    }
+
+    /** Returns the node's address without {@code tls://}, as other nodes know it. */
+    String plainAddress() {
+        return process.address();
+    }
+
+    long pid() {
+        return process.pid();
+    }
+
+    /** Waits until the node answers PING, whatever its Raft state. */
+    void awaitListening() throws IOException {
+        boolean listens = Await.retrying(
+                "node that listens",
+                () -> process.isAlive()
+                        && !OneShotClient.call(address(), "PING").isEmpty());
+        if (!listens) {
+            throw new IOException("a node has stopped: " + process.stderr());
+        }
+    }
+
+    /** Kills the node and waits until it has ended. */
+    public void kill() {
+        process.close();
+    }
+
+    /** Restarts a killed node with its data, without waiting for it. */
+    public void restart() throws IOException {
+        process.launch();
+    }
+
+    /** Pauses the process, as if its host were suspended. */
+    public void pause() throws IOException {
+        process.pause();
+    }
+
+    /** Resumes the process. */
+    public void resume() throws IOException {
+        process.resume();
+    }
+
+    /** Returns the value of a metric in {@code RAFTSTATS}. */
+    public long stat(String name) throws IOException {
+        List<String> stats = OneShotClient.call(address(), "RAFTSTATS");
+        int at = stats.indexOf(name);
+        if (at < 0) {
+            throw new IOException("RAFTSTATS has no " + name);
+        }
+        return Long.parseLong(stats.get(at + 1));
+    }
+
+    /** Enables the node's garbage collection log; see {@link NodeLauncher#enableGcLog}. */
+    Optional<Path> enableGcLog() throws IOException {
+        return NodeLauncher.enableGcLog(process, folder.resolve("gc.log"));
+    }
+
+    @Override
+    public ResourceMonitor resourceMonitor() throws IOException {
+        return new ResourceMonitor(List.of(pid()), List.of());
+    }
+
+    @Override
+    public void close() {
+        kill();
+    }
+}

@@ -1,0 +1,10 @@
+package dev.huck.bench.load;
+
+/**
+ * The resources that a process used.
+ *
+ * @param micros CPU time per operation
+ * @param rssMb resident memory at the end, including mapped files
+ * @param anonymousMb resident memory without mapped files
+ */
+public record ProcessResourceUsage(long pid, double micros, double rssMb, double anonymousMb) {}

@@ -1,0 +1,60 @@
+package dev.huck.bench.load.protocol;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.function.LongSupplier;
+
+/** Encodes SET and GET requests in RESP. */
+public final class RespSetGetProtocol implements LoadProtocol {
+    private static final int DIGITS = 12;
+
+    private final OperationMix mix;
+    private final LongSupplier keys;
+    private final RequestTemplate set;
+    private final RequestTemplate get;
+    private boolean isSetNext;
+
+    /**
+     * Creates the request templates for an operation mix.
+     *
+     * @param size the size of a value; each size has its own keys, so that a GET finds a value of the expected size
+     * @param keys returns the number of the next key, below 10¹²
+     */
+    public RespSetGetProtocol(OperationMix mix, int size, LongSupplier keys) {
+        this.mix = mix;
+        this.keys = keys;
+        String key = "key:" + size + ":" + "0".repeat(DIGITS);
+        set = new RequestTemplate(encode("SET", key, RequestTemplate.randomLetters(size)), DIGITS);
+        get = new RequestTemplate(encode("GET", key), DIGITS);
+    }
+
+    @Override
+    public int maxRequestBytes() {
+        return Math.max(set.length(), get.length());
+    }
+
+    @Override
+    public void writeNextRequest(ByteBuffer out) {
+        isSetNext = !isSetNext;
+        boolean isSet = mix == OperationMix.SET || (mix == OperationMix.MIXED && isSetNext);
+        (isSet ? set : get).put(out, keys.getAsLong());
+    }
+
+    @Override
+    public ProtocolReplyCounter newReplyCounter(ErrorReplyCounter errors) {
+        return new RespReplyCounter(errors);
+    }
+
+    /** Encodes a command as clients send it. */
+    public static byte[] encode(String... words) {
+        StringBuilder request = new StringBuilder("*" + words.length + "\r\n");
+        for (String word : words) {
+            request.append('$')
+                    .append(word.length())
+                    .append("\r\n")
+                    .append(word)
+                    .append("\r\n");
+        }
+        return request.toString().getBytes(StandardCharsets.US_ASCII);
+    }
+}

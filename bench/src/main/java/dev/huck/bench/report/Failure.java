@@ -1,9 +1,0 @@
-package dev.huck.bench.report;
-
-/** A benchmark case that could not be measured in one round, with the reason. */
-public record Failure(String cell, String reason) {
-    @Override
-    public String toString() {
-        return cell + ": " + reason;
-    }
-}

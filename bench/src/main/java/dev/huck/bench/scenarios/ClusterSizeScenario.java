@@ -1,0 +1,32 @@
+package dev.huck.bench.scenarios;
+
+import dev.huck.bench.cluster.HuckCluster;
+import dev.huck.bench.load.LoadResult;
+import dev.huck.bench.scenarios.support.ScenarioContext;
+import dev.huck.bench.scenarios.support.SetLoad;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Measures the throughput and CPU time of clusters of three, five and seven nodes on this host. */
+final class ClusterSizeScenario implements BenchmarkScenario {
+    @Override
+    public String name() {
+        return "nodes";
+    }
+
+    @Override
+    public void run(ScenarioContext context, Consumer<ScenarioResult> findings) throws IOException {
+        for (int size : List.of(3, 5, 7)) {
+            try (HuckCluster cluster = context.cluster(size)) {
+                SetLoad.BASE.warmUp(cluster, context.seconds(30));
+                LoadResult result = SetLoad.BASE.run(cluster, context.seconds(20));
+                findings.accept(ScenarioResult.of(size + " nodes", result.perSecond(), "SET/s"));
+                findings.accept(ScenarioResult.of(
+                        size + " nodes: CPU time per SET, all nodes",
+                        result.usage().serverMicros(),
+                        "µs"));
+            }
+        }
+    }
+}

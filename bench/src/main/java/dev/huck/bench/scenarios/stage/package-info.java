@@ -1,2 +1,0 @@
-/** Support classes for benchmark scenarios: servers, loads, external programs and repeated measurements. */
-package dev.huck.bench.scenarios.stage;

@@ -1,0 +1,98 @@
+package dev.huck.bench.load;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.bench.load.protocol.OperationMix;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
+
+class LoadGeneratorTest {
+    private static final long STALL_MILLIS = 600;
+
+    /** A run fails if it receives no reply, so it must last longer than the pauses of a busy host. */
+    private static final double SECONDS = 1.5;
+
+    @Test
+    void mixedLoadReadsTheKeysItWroteAndGetsNoErrors() throws IOException {
+        try (FakeRespServer server = new FakeRespServer()) {
+            LoadResult result = run(new LoadSpec(
+                    List.of(server.address()), 3, 4, OperationMix.MIXED, 100, 50, true, 0.05, SECONDS, 0, null));
+            assertTrue(result.perSecond() > 0);
+            assertTrue(result.latency().p50() > 0);
+            assertTrue(server.sets.get() > 50, "more than the keys that were set at first");
+            assertEquals(0, server.misses.get());
+            assertEquals(0, result.errors());
+            assertEquals(0, result.unanswered());
+        }
+    }
+
+    @Test
+    void openLoopLatencyIncludesOperationsScheduledDuringAServerStall() throws IOException {
+        AtomicBoolean stalled = new AtomicBoolean();
+        try (FakeRespServer server = new FakeRespServer() {
+            @Override
+            String reply(List<String> command) {
+                if (sets.get() == 20 && !stalled.getAndSet(true)) {
+                    long until = System.nanoTime() + STALL_MILLIS * 1_000_000;
+                    while (System.nanoTime() < until) {
+                        LockSupport.parkNanos(until - System.nanoTime());
+                    }
+                }
+                return super.reply(command);
+            }
+        }) {
+            // Only one operation is in flight during the stall. But 120 of the 600 operations are scheduled in the
+            // stall's first half, and their waiting time must count.
+            LoadResult result = run(new LoadSpec(
+                    List.of(server.address()), 1, 1, OperationMix.SET, 1, 1, false, 0, SECONDS, 400, null));
+            assertTrue(stalled.get());
+            assertTrue(result.latency().p90() > STALL_MILLIS * 1_000 / 2, () -> "p90: " + result.latency());
+        }
+    }
+
+    @Test
+    void clientsThatShareAConnectionDoNotWaitForEachOther() throws IOException {
+        AtomicInteger puts = new AtomicInteger();
+        try (FakeRespServer server = new FakeRespServer() {
+            @Override
+            String reply(List<String> command) {
+                // The first reply is withheld until the other client has written a few times.
+                return switch (puts.incrementAndGet()) {
+                    case 1 -> "";
+                    case 5 -> "+OK\r\n+OK\r\n";
+                    default -> "+OK\r\n";
+                };
+            }
+        }) {
+            LoadResult result = run(new LoadSpec(
+                    List.of(server.address()), 1, 2, OperationMix.KEY_PUT, 10, 10, false, 0, SECONDS, 0, null));
+            assertTrue(puts.get() > 5, () -> puts + " puts");
+            assertEquals(0, result.unanswered());
+        }
+    }
+
+    @Test
+    void errorRepliesFailTheRunWithTheServersMessage() throws IOException {
+        try (FakeRespServer server = new FakeRespServer() {
+            @Override
+            String reply(List<String> command) {
+                return "-TRY 127.0.0.1:7481\r\n";
+            }
+        }) {
+            LoadSpec load =
+                    new LoadSpec(List.of(server.address()), 2, 16, OperationMix.SET, 10, 10, false, 0, 5, 0, null);
+            IOException failure = assertThrows(IOException.class, () -> run(load));
+            assertTrue(failure.getMessage().contains("TRY 127.0.0.1:7481"), failure::getMessage);
+        }
+    }
+
+    private static LoadResult run(LoadSpec load) throws IOException {
+        return LoadGenerator.run(load, new ResourceMonitor(List.of(), List.of()));
+    }
+}

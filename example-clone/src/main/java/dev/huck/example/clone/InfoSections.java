@@ -1,0 +1,68 @@
+package dev.huck.example.clone;
+
+import dev.huck.example.clone.command.blocking.PopRedelivery;
+import dev.huck.example.clone.command.memory.KeyEvictor;
+import dev.huck.example.clone.command.script.ScriptCommands;
+import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.DatabaseContents;
+import dev.huck.example.clone.store.ReplicatedSettings;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/** Builds the sections of the {@code INFO} reply that the clone's state machine contributes. */
+final class InfoSections {
+    private InfoSections() {}
+
+    /** Returns the {@code INFO} fields, grouped by section title. */
+    static Map<String, Map<String, String>> of(
+            Database database, KeyEvictor eviction, ScriptCommands scripts, PopRedelivery redelivery) {
+        Map<String, Map<String, String>> sections = new LinkedHashMap<>();
+        Map<String, String> memory = memory(database);
+        memory.putAll(scripts.info());
+        sections.put("Memory", memory);
+        // There is no periodic save, because every change is in the Raft log. So this field counts all changes.
+        sections.put("Persistence", Map.of("rdb_changes_since_last_save", Long.toString(database.countChanges())));
+        Map<String, String> stats = new LinkedHashMap<>();
+        stats.put("expired_keys", Long.toString(database.countExpired()));
+        stats.put("evicted_keys", Long.toString(eviction.evicted()));
+        stats.put("unconfirmed_pops", Integer.toString(redelivery.size()));
+        sections.put("Stats", stats);
+        sections.put("Keyspace", keyspace(database));
+        return sections;
+    }
+
+    /**
+     * Reports the size of the data as {@code used_memory} only if {@code maxmemory} is set, because tools compare the
+     * two. Otherwise the node reports its heap usage.
+     */
+    private static Map<String, String> memory(Database database) {
+        Map<String, String> lines = new LinkedHashMap<>();
+        ReplicatedSettings settings = database.settings();
+        if (settings.maxMemory() != 0) {
+            size(lines, "used_memory", database.estimatedBytes());
+            size(lines, "maxmemory", settings.maxMemory());
+        }
+        lines.put("maxmemory_policy", settings.policy().title);
+        lines.put("used_memory_dataset", Long.toString(database.estimatedBytes()));
+        return lines;
+    }
+
+    private static void size(Map<String, String> lines, String name, long bytes) {
+        lines.put(name, Long.toString(bytes));
+        lines.put(name + "_human", String.format(Locale.ROOT, "%.2fM", bytes / 1048576.0));
+    }
+
+    private static Map<String, String> keyspace(Database database) {
+        Map<String, String> lines = new LinkedHashMap<>();
+        for (int number = 0; number < Database.COUNT; number++) {
+            DatabaseContents contents = database.contents(number);
+            if (contents != null && contents.keys.size() > 0) {
+                lines.put(
+                        "db" + number,
+                        "keys=" + contents.keys.size() + ",expires=" + contents.countKeysWithDeadline() + ",avg_ttl=0");
+            }
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,40 @@
+package dev.huck.example.clone.btree;
+
+/**
+ * A list of byte strings that holds the keys or values of a tree node. A method that returns a list may invalidate this
+ * list, so the caller must use only the result.
+ */
+sealed interface ByteStringList permits PackedByteStrings, UnpackedByteStrings {
+
+    /** Returns the string at an index. The caller must not modify the array. */
+    byte[] get(int at);
+
+    int length(int at);
+
+    /** Passes a string to a visitor as the value of a key, without copying it. */
+    boolean visitValue(int at, byte[] key, boolean marked, CopyOnWriteBTree.EntryVisitor visitor);
+
+    /** Compares the string at an index with another string, as unsigned bytes. */
+    int compare(int at, byte[] other);
+
+    /**
+     * Compares the first {@code length} bytes of the string at an index with the start of another string, which may be
+     * shorter.
+     */
+    int comparePrefix(int at, int length, byte[] other);
+
+    ByteStringList set(int at, byte[] string);
+
+    ByteStringList insert(int at, byte[] string);
+
+    ByteStringList remove(int at);
+
+    /** Returns a copy of the strings from index {@code from} (inclusive) to index {@code to} (exclusive). */
+    ByteStringList slice(int from, int to);
+
+    /** Returns a copy of all strings, for a node whose original belongs to a capture. */
+    ByteStringList copy(CopyOnWriteTracker captures);
+
+    /** Returns the concatenation of this list and another list. */
+    ByteStringList concat(ByteStringList right);
+}

@@ -1,0 +1,451 @@
+package dev.huck.example.clone.btree;
+
+import java.util.Arrays;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A sorted map from byte strings to byte strings that can be captured in constant time: a copy-on-write B+ tree.
+ *
+ * <p>Until a capture is released, its nodes are copied before they are changed. So another thread may read a captured
+ * {@link CapturedView} without a lock, provided that the view was handed over with a happens-before relation, for example
+ * through an executor.
+ *
+ * <p>Each value has a one-bit mark, which adds no bytes to the value. The tree only stores the mark, and the owner of
+ * the tree defines its meaning.
+ *
+ * <p>A tree is used instead of a hash table because keys are listed in order, listing by prefix reads only the matching
+ * keys, every cluster node writes identical snapshots, and no choice of keys makes lookups slow.
+ *
+ * <p>The tree is not thread-safe, but its captured views are.
+ */
+public final class CopyOnWriteBTree implements ReadableTree {
+    /**
+     * The maximum number of entries in a leaf or of children in a branch. It equals the number of bits in a leaf's
+     * {@link LeafMarkBits}.
+     */
+    static final int CAPACITY = Long.SIZE;
+    /** The approximate memory overhead of an entry, in addition to its key and value. */
+    public static final int ENTRY_OVERHEAD_BYTES = 16;
+    /** The number of writes that are buffered and then executed together. */
+    static final int WRITE_BATCH_SIZE = 16;
+    /** Longer values are written immediately, because buffering them would use much memory and gain little. */
+    private static final int MAX_BUFFERED_VALUE_BYTES = 1 << 16;
+
+    private final OverwriteListener overwritten;
+    private BTreeNode root = new LeafNode(0, NodeKeys.NONE, new PackedByteStrings(), 0);
+    private long size;
+    /** The total length of all keys and values. */
+    private long bytes;
+
+    private final CopyOnWriteTracker captures = new CopyOnWriteTracker();
+    /** The keys of the buffered writes, which are executed before any read. */
+    private final byte[][] bufferedKeys = new byte[WRITE_BATCH_SIZE][];
+
+    private final byte[][] bufferedValues = new byte[WRITE_BATCH_SIZE][];
+    private int bufferedCount;
+    /** Whether the most recently read value is marked. */
+    private boolean marked;
+    /** Whether buffered writes are being executed. The flag stays true if the execution failed halfway. */
+    private boolean isFlushing;
+    /** Keeps the JIT compiler from eliminating {@link #prefetch}. */
+    @SuppressWarnings("unused")
+    private int prefetchSink;
+
+    /** An immutable point-in-time view of the tree. */
+    public static final class CapturedView implements ReadableTree {
+        private final long size;
+        private final CopyOnWriteTracker.TreeCapture capture;
+        /** The captured root node; null after the view has been released. */
+        private volatile @Nullable BTreeNode root;
+
+        private CapturedView(BTreeNode root, long size, CopyOnWriteTracker.TreeCapture capture) {
+            this.root = root;
+            this.size = size;
+            this.capture = capture;
+        }
+
+        /** Returns the number of entries in this view. */
+        public long size() {
+            return size;
+        }
+
+        BTreeNode root() {
+            return Objects.requireNonNull(root, "released");
+        }
+
+        /** Releases this view, so that the tree may reuse its nodes. Thread-safe. */
+        public void release() {
+            root = null;
+            capture.release();
+        }
+
+        @Override
+        public void visit(byte[] from, EntryVisitor visitor) {
+            CopyOnWriteBTree.visit(root(), from, visitor);
+        }
+
+        @Override
+        public long rank(byte[] key) {
+            return CopyOnWriteBTree.rank(root(), key);
+        }
+    }
+
+    /** A callback that receives tree entries in key order. */
+    @FunctionalInterface
+    public interface EntryVisitor {
+        /**
+         * Receives one entry of the tree.
+         *
+         * @param key the key, which the visitor must not modify
+         * @param marked whether the value is marked
+         * @param bytes an array that contains the value, valid only during this call
+         * @param offset the value's offset in the array
+         * @param length the value's length
+         * @return whether the iteration should continue
+         */
+        boolean entry(byte[] key, boolean marked, byte[] bytes, int offset, int length);
+    }
+
+    /**
+     * A listener that is notified when {@link #put} overwrites a marked value, possibly after that call has returned.
+     * The listener must not access the tree.
+     */
+    @FunctionalInterface
+    public interface OverwriteListener {
+        void marked(byte[] key, byte[] value);
+    }
+
+    /** Creates a tree whose owner uses no marked values. */
+    public CopyOnWriteBTree() {
+        this((key, value) -> {});
+    }
+
+    public CopyOnWriteBTree(OverwriteListener overwritten) {
+        this.overwritten = overwritten;
+    }
+
+    /** Returns the number of entries in the tree. */
+    public long size() {
+        flushWrites();
+        return size;
+    }
+
+    /**
+     * Estimates the memory usage of the tree in bytes. The estimate depends only on the entries, so it is the same on
+     * every cluster node.
+     */
+    public long estimatedBytes() {
+        flushWrites();
+        return bytes + size * ENTRY_OVERHEAD_BYTES;
+    }
+
+    /** Captures a point-in-time view in constant time. The caller must release the view. */
+    public CapturedView capture() {
+        flushWrites();
+        return new CapturedView(root, size, captures.begin());
+    }
+
+    @Override
+    public void visit(byte[] from, EntryVisitor visitor) {
+        flushWrites();
+        visit(root, from, visitor);
+    }
+
+    /** Returns the value of a key, or null if the key does not exist. The caller must not modify the array. */
+    public byte @Nullable [] get(byte[] key) {
+        flushWrites();
+        BTreeNode node = root;
+        while (node instanceof BranchNode branch) {
+            node = branch.child(key);
+        }
+        LeafNode leaf = (LeafNode) node;
+        int at = leaf.keys.find(key);
+        if (at < 0) {
+            return null;
+        }
+        marked = leaf.isMarked(at);
+        return leaf.values.get(at);
+    }
+
+    /** Returns the key at a zero-based position in key order. */
+    public byte[] nth(long rank) {
+        flushWrites();
+        BTreeNode node = root;
+        long left = rank;
+        while (node instanceof BranchNode branch) {
+            int at = 0;
+            while (left >= branch.counts.get(at)) {
+                left -= branch.counts.get(at);
+                at++;
+            }
+            node = branch.children[at];
+        }
+        return node.keys.get((int) left);
+    }
+
+    @Override
+    public long rank(byte[] key) {
+        flushWrites();
+        return rank(root, key);
+    }
+
+    private static long rank(BTreeNode top, byte[] key) {
+        BTreeNode node = top;
+        long before = 0;
+        while (node instanceof BranchNode branch) {
+            int at = branch.childFor(key);
+            before += branch.counts.before(at);
+            node = branch.children[at];
+        }
+        return before + ((LeafNode) node).lowerBound(key);
+    }
+
+    /** Whether the value most recently returned by {@link #get} or {@link #remove} is marked. */
+    public boolean isMarked() {
+        return marked;
+    }
+
+    /** Sets an unmarked value for a key. The caller must not modify the arrays afterwards. */
+    public void put(byte[] key, byte[] value) {
+        requireConsistent();
+        bufferedKeys[bufferedCount] = key;
+        bufferedValues[bufferedCount] = value;
+        bufferedCount++;
+        if (bufferedCount == WRITE_BATCH_SIZE || value.length > MAX_BUFFERED_VALUE_BYTES) {
+            flushWrites();
+        }
+    }
+
+    /**
+     * Sets a marked value for a key. The overwrite listener is not notified, so the caller must clean up the previous
+     * value.
+     */
+    public void putMarked(byte[] key, byte[] value) {
+        flushWrites();
+        captures.refresh();
+        insert(key, value, true);
+    }
+
+    /**
+     * Executes the buffered writes.
+     *
+     * <p>In a large tree, a write spends most of its time on cache misses for each node and its keys. If several writes
+     * descend the tree together, the processor handles their cache misses in parallel.
+     */
+    public void flushWrites() {
+        if (bufferedCount == 0) {
+            return;
+        }
+        requireConsistent();
+        isFlushing = true;
+        BTreeNode[] nodes = new BTreeNode[bufferedCount];
+        Arrays.fill(nodes, root);
+        prefetch(nodes);
+        while (nodes[0] instanceof BranchNode) { // all leaves have the same depth
+            for (int i = 0; i < bufferedCount; i++) {
+                nodes[i] = ((BranchNode) nodes[i]).child(bufferedKeys[i]);
+            }
+            prefetch(nodes);
+        }
+        NodeKeys[] keys = new NodeKeys[bufferedCount];
+        int[] counts = new int[bufferedCount];
+        int[] indexes = new int[bufferedCount];
+        for (int i = 0; i < bufferedCount; i++) {
+            keys[i] = nodes[i].keys;
+            counts[i] = keys[i].count();
+            indexes[i] = keys[i].find(bufferedKeys[i]);
+        }
+        captures.refresh();
+        for (int i = 0; i < bufferedCount; i++) {
+            LeafNode leaf = (LeafNode) nodes[i];
+            // An earlier write of this batch may have split this leaf or added a key to it.
+            boolean isUnchanged = leaf.keys == keys[i] && leaf.size() == counts[i];
+            if (indexes[i] >= 0 && isUnchanged && !captures.isCaptured(leaf.epoch)) {
+                bytes += bufferedValues[i].length - leaf.values.length(indexes[i]);
+                leaf.set(indexes[i], bufferedKeys[i], bufferedValues[i], overwritten);
+            } else {
+                insert(bufferedKeys[i], bufferedValues[i], false);
+            }
+        }
+        Arrays.fill(bufferedKeys, null);
+        Arrays.fill(bufferedValues, null);
+        bufferedCount = 0;
+        isFlushing = false;
+    }
+
+    /**
+     * Checks that no batch of writes has failed halfway.
+     *
+     * @throws InternalError if a batch has failed, for example because memory ran out; an {@code Error} makes the
+     *     cluster node rebuild its data
+     */
+    private void requireConsistent() {
+        if (isFlushing) {
+            throw new InternalError("the data is incomplete: earlier writes failed halfway");
+        }
+    }
+
+    /**
+     * Loads the keys of several tree nodes into the CPU cache. The reads are independent, so their cache misses
+     * overlap.
+     */
+    private void prefetch(BTreeNode[] nodes) {
+        int sum = 0;
+        for (BTreeNode node : nodes) {
+            sum += node.keys.touch();
+        }
+        prefetchSink = sum;
+    }
+
+    /** Sets the value of a key, copying and splitting nodes as needed. */
+    private void insert(byte[] key, byte[] value, boolean mark) {
+        root = writable(root);
+        if (root.isFull()) {
+            root = new BranchNode(captures.epoch(), NodeKeys.NONE, new BTreeNode[] {root}, SubtreeCounts.of(size));
+            ((BranchNode) root).split(0, key);
+        }
+        // Full nodes are split on the way down, so the parent always has space for the new child of a split.
+        BTreeNode node = root;
+        while (node instanceof BranchNode branch) {
+            int at = branch.childFor(key);
+            if (branch.writableChild(at, captures).isFull()) {
+                branch.split(at, key);
+                at = branch.childFor(key);
+            }
+            node = branch.children[at];
+        }
+        LeafNode leaf = (LeafNode) node;
+        int at = leaf.keys.find(key);
+        bytes += at < 0 ? (long) key.length + value.length : value.length - leaf.values.length(at);
+        if (at < 0) {
+            leaf.insert(-at - 1, key, value, mark);
+            incrementCounts(key);
+        } else if (mark) {
+            leaf.mark(at, value);
+        } else {
+            leaf.set(at, key, value, overwritten);
+        }
+    }
+
+    /** Descends the tree a second time to increment the subtree counts. Only new keys need this pass. */
+    private void incrementCounts(byte[] key) {
+        BTreeNode node = root;
+        while (node instanceof BranchNode branch) {
+            int at = branch.childFor(key);
+            branch.counts.add(at, 1);
+            node = branch.children[at];
+        }
+        size++;
+    }
+
+    /** Removes a key and returns its value, or null if the key did not exist. */
+    public byte @Nullable [] remove(byte[] key) {
+        byte[] value = get(key);
+        if (value == null) {
+            return null;
+        }
+        captures.refresh();
+        root = writable(root);
+        remove(root, key);
+        while (root instanceof BranchNode branch && branch.children.length == 1) {
+            root = branch.children[0];
+        }
+        size--;
+        bytes -= (long) key.length + value.length;
+        return value;
+    }
+
+    /**
+     * Removes the keys from {@code from} (inclusive) to {@code to} (exclusive). Subtrees within the range are dropped
+     * as a whole.
+     */
+    void remove(byte[] from, byte[] to) {
+        flushWrites();
+        captures.refresh();
+        root = writable(root);
+        size -= remove(root, from, to);
+        while (root instanceof BranchNode branch && branch.children.length == 1) {
+            root = branch.children[0];
+        }
+        if (root instanceof BranchNode && root.size() == 0) {
+            root = new LeafNode(captures.epoch(), NodeKeys.NONE, new PackedByteStrings(), 0);
+        }
+    }
+
+    /** Removes a key range from a subtree, and returns the number of removed entries. */
+    private long remove(BTreeNode node, byte[] from, byte[] to) {
+        if (node instanceof BranchNode branch) {
+            int first = branch.childFor(from);
+            int last = branch.childFor(to);
+            long removed = remove(branch, first, from, to);
+            if (first < last) {
+                removed += remove(branch, last, from, to);
+                removed += branch.counts.before(last) - branch.counts.before(first + 1);
+                for (int at = first + 1; at < last; at++) {
+                    bytes -= branch.children[at].bytes();
+                }
+                branch.dropBetween(first, last);
+                branch.dropOrMergeChild(first + 1, captures);
+            }
+            branch.dropOrMergeChild(first, captures);
+            return removed;
+        }
+        LeafNode leaf = (LeafNode) node;
+        long before = leaf.size();
+        int begin = leaf.lowerBound(from);
+        for (int at = leaf.lowerBound(to) - 1; at >= begin; at--) {
+            bytes -= leaf.bytes(at);
+            leaf.removeAt(at);
+        }
+        return before - leaf.size();
+    }
+
+    private long remove(BranchNode branch, int child, byte[] from, byte[] to) {
+        long removed = remove(branch.writableChild(child, captures), from, to);
+        branch.counts.add(child, -removed);
+        return removed;
+    }
+
+    /** Removes all entries, in constant time. */
+    public void clear() {
+        flushWrites();
+        captures.dropSpareArrays();
+        root = new LeafNode(captures.epoch(), NodeKeys.NONE, new PackedByteStrings(), 0);
+        size = 0;
+        bytes = 0;
+    }
+
+    private void remove(BTreeNode node, byte[] key) {
+        if (node instanceof BranchNode branch) {
+            int at = branch.childFor(key);
+            remove(branch.writableChild(at, captures), key);
+            branch.counts.add(at, -1);
+            branch.dropOrMergeChild(at, captures);
+        } else {
+            ((LeafNode) node).removeAt(node.keys.find(key));
+        }
+    }
+
+    private BTreeNode writable(BTreeNode node) {
+        return captures.isCaptured(node.epoch) ? node.copy(captures) : node;
+    }
+
+    private static boolean visit(BTreeNode node, byte[] from, EntryVisitor visitor) {
+        if (node instanceof BranchNode branch) {
+            for (int at = branch.childFor(from); at < branch.children.length; at++) {
+                if (!visit(branch.children[at], from, visitor)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+        LeafNode leaf = (LeafNode) node;
+        for (int at = leaf.lowerBound(from); at < leaf.keys.count(); at++) {
+            if (!leaf.values.visitValue(at, leaf.keys.get(at), leaf.isMarked(at), visitor)) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,192 @@
+package dev.huck.example.clone.command.blocking;
+
+import static dev.huck.raft.api.Arity.arity;
+
+import dev.huck.example.clone.command.support.DiscardingReply;
+import dev.huck.example.clone.store.Database;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.WriteContext;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Pushes popped elements back if the client's node does not confirm within {@code redeliver-after} that it has sent the
+ * reply. Until the confirmation the elements stay in the replicated state, so they survive a crash of that node.
+ */
+public final class PopRedelivery {
+    private static final Logger LOG = LoggerFactory.getLogger(PopRedelivery.class);
+    private static final String DELIVERED = "pop-delivered";
+    private static final String UNDELIVERED = "pop-undelivered";
+
+    private final Database database;
+    /** The unconfirmed pops, keyed by the timestamp of the pop command, which is unique. */
+    private final TreeMap<Long, UnconfirmedPop> unconfirmed = new TreeMap<>();
+
+    private CommandTable commands = CommandTable.builder().build();
+
+    private record UnconfirmedPop(long nanos, int database, List<Command> pushBacks) {}
+
+    public PopRedelivery(Database database) {
+        this.database = database;
+    }
+
+    public void declare(CommandTable.Builder table) {
+        table.write(
+                DELIVERED,
+                arity(1),
+                (context, command, reply) -> {
+                    unconfirmed.remove(command.integer(0));
+                    reply.ok();
+                },
+                spec -> spec.flags("internal")
+                        .help("Confirms that a client got what it popped; not for clients.", "pop"));
+        table.write(
+                UNDELIVERED,
+                arity(1),
+                (context, command, reply) -> {
+                    UnconfirmedPop pop = unconfirmed.remove(command.integer(0));
+                    if (pop != null) {
+                        pushBack(context, pop);
+                    }
+                    reply.ok();
+                },
+                spec -> spec.flags("internal").help("Puts back what a client did not get; not for clients.", "pop"));
+    }
+
+    /** Sets the command table that contains the push-back commands. */
+    public void setCommandTable(CommandTable all) {
+        commands = all;
+    }
+
+    /** Registers a pop by the running command, together with the commands that would push its elements back. */
+    void registerPop(WriteContext context, Supplier<List<Command>> pushBacks) {
+        long nanos = context.nanos();
+        if (timeoutNanos() > 0 && context.ifDelivered(Command.of(DELIVERED, nanos))) {
+            unconfirmed.put(nanos, new UnconfirmedPop(nanos, database.selected(), pushBacks.get()));
+            context.ifUndelivered(() -> List.of(Command.of(UNDELIVERED, nanos)));
+        } else {
+            context.ifUndelivered(pushBacks);
+        }
+    }
+
+    private long timeoutNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(database.settings().redeliverAfter());
+    }
+
+    /** Discards the unconfirmed pops of a flushed database, so that no element is pushed back into it. */
+    public void onDatabaseFlushed(int number) {
+        unconfirmed.values().removeIf(pop -> pop.database == number);
+    }
+
+    /** Returns the number of unconfirmed pops. */
+    public int size() {
+        return unconfirmed.size();
+    }
+
+    /** Returns the replicated time, in nanoseconds, at which {@link #tick} next has a pop to push back. */
+    public long nextTick() {
+        return unconfirmed.isEmpty() ? Long.MAX_VALUE : unconfirmed.firstKey() + timeoutNanos();
+    }
+
+    /** Pushes back all pops whose confirmation is overdue, newest first, which restores the order of a list. */
+    public void tick(WriteContext context) throws IOException {
+        if (timeoutNanos() == 0) {
+            unconfirmed.clear(); // Redelivery has been turned off.
+        }
+        Deque<UnconfirmedPop> overdue = new ArrayDeque<>();
+        while (nextTick() <= context.nanos()) {
+            overdue.push(unconfirmed.pollFirstEntry().getValue());
+        }
+        for (UnconfirmedPop pop : overdue) {
+            pushBack(context, pop);
+        }
+    }
+
+    private void pushBack(WriteContext context, UnconfirmedPop pop) throws IOException {
+        try {
+            for (Command command : pop.pushBacks) {
+                commands.run(context, command, new DiscardingReply());
+            }
+        } catch (CommandException e) {
+            // Push-back commands run even when memory is full, so the error means that the key holds another type. The
+            // write of that value would have overwritten these elements too.
+            LOG.warn(
+                    "dropped an unconfirmed pop in database {}, as it can't be put back: {};"
+                            + " use each key for one type only",
+                    pop.database,
+                    e.getMessage());
+        }
+    }
+
+    /** An immutable copy of the unconfirmed pops, for a snapshot. */
+    public static final class CapturedPops {
+        private final List<UnconfirmedPop> pops;
+
+        private CapturedPops(List<UnconfirmedPop> pops) {
+            this.pops = pops;
+        }
+
+        public boolean isEmpty() {
+            return pops.isEmpty();
+        }
+
+        /** Writes the last section of a snapshot. Writes nothing if there are no unconfirmed pops. */
+        public void write(DataOutput out) throws IOException {
+            if (isEmpty()) {
+                return;
+            }
+            out.writeInt(pops.size());
+            for (UnconfirmedPop pop : pops) {
+                out.writeLong(pop.nanos);
+                out.writeByte(pop.database);
+                out.writeInt(pop.pushBacks.size());
+                for (Command command : pop.pushBacks) {
+                    ByteBuffer bytes = ByteBuffer.allocate(command.encodedLength());
+                    command.encode(bytes);
+                    out.writeInt(bytes.capacity());
+                    out.write(bytes.array());
+                }
+            }
+        }
+    }
+
+    public CapturedPops capture() {
+        return new CapturedPops(List.copyOf(unconfirmed.values()));
+    }
+
+    public void restore(DataInput in) throws IOException {
+        int count;
+        try {
+            count = in.readInt();
+        } catch (EOFException e) {
+            return;
+        }
+        for (int i = 0; i < count; i++) {
+            UnconfirmedPop pop = new UnconfirmedPop(in.readLong(), in.readUnsignedByte(), readCommands(in));
+            unconfirmed.put(pop.nanos, pop);
+        }
+    }
+
+    private static List<Command> readCommands(DataInput in) throws IOException {
+        Command[] all = new Command[in.readInt()];
+        for (int i = 0; i < all.length; i++) {
+            byte[] bytes = new byte[in.readInt()];
+            in.readFully(bytes);
+            all[i] = Command.decode(ByteBuffer.wrap(bytes));
+        }
+        return List.of(all);
+    }
+}

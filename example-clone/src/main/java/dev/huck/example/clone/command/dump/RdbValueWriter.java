@@ -1,0 +1,74 @@
+package dev.huck.example.clone.command.dump;
+
+import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.example.clone.btree.ReadableTree;
+import dev.huck.example.clone.command.zset.ScoreCodec;
+import dev.huck.example.clone.rdb.RdbOutput;
+import dev.huck.example.clone.rdb.RdbStreamWriter;
+import dev.huck.example.clone.rdb.RdbType;
+import dev.huck.example.clone.store.CollectionStore;
+import dev.huck.example.clone.store.ListChunk;
+import dev.huck.example.clone.store.ListHeader;
+import dev.huck.example.clone.store.PackedFields;
+import dev.huck.example.clone.store.StoredValue;
+import java.util.Arrays;
+
+/** Writes values in the RDB format, element by element. Redis packs small collections itself when it loads them. */
+final class RdbValueWriter {
+    private RdbValueWriter() {}
+
+    static int type(StoredValue.DataType kind) {
+        return switch (kind) {
+            case STRING -> RdbType.STRING;
+            case LIST -> RdbType.LIST;
+            case HASH -> RdbType.HASH;
+            case SET -> RdbType.SET;
+            case ZSET -> RdbType.ZSET;
+            case STREAM -> RdbType.STREAM;
+        };
+    }
+
+    /**
+     * Writes the part of an RDB value that follows the type byte.
+     *
+     * @param elements the live or captured entries of all collections
+     */
+    static void write(StoredValue value, ReadableTree elements, RdbOutput out) {
+        switch (value.kind()) {
+            case STRING -> out.string(value.content());
+            case LIST -> {
+                long size = ListHeader.of(value.content()).size();
+                out.number(size);
+                CollectionStore.visit(elements, value.collection(), ListChunk.elementVisitor(0, size, out::string));
+            }
+            case HASH, SET, ZSET -> fields(value, elements, out);
+            case STREAM -> RdbStreamWriter.write(RdbStreamConverter.load(value, elements), out);
+        }
+    }
+
+    private static void fields(StoredValue value, ReadableTree elements, RdbOutput out) {
+        StoredValue.DataType kind = value.kind();
+        CopyOnWriteBTree.EntryVisitor writer = (field, marked, bytes, offset, length) -> {
+            out.string(field);
+            if (kind == StoredValue.DataType.HASH) {
+                out.string(bytes, offset, length);
+            } else if (kind == StoredValue.DataType.ZSET) {
+                out.score(ScoreCodec.decode(bytes, offset));
+            }
+            return true;
+        };
+        if (!value.hasCollection()) {
+            PackedFields packed = new PackedFields(value.content());
+            out.number(packed.size());
+            packed.visit(new byte[0], writer);
+            return;
+        }
+        // Part 0 of the collection holds the fields. A sorted set holds each member a second time in part 1.
+        out.number(CollectionStore.size(elements, value.collection()) / (kind == StoredValue.DataType.ZSET ? 2 : 1));
+        CollectionStore.visit(
+                elements,
+                value.collection(),
+                (key, marked, bytes, offset, length) -> key[0] == 0
+                        && writer.entry(Arrays.copyOfRange(key, 1, key.length), marked, bytes, offset, length));
+    }
+}

@@ -1,0 +1,99 @@
+package dev.huck.example.clone.command.dump;
+
+import dev.huck.example.clone.command.zset.SortedSetValue;
+import dev.huck.example.clone.rdb.RdbException;
+import dev.huck.example.clone.rdb.RdbStream;
+import dev.huck.example.clone.rdb.RdbValueSink;
+import dev.huck.example.clone.store.CollectionStore;
+import dev.huck.example.clone.store.ExpiryIndex;
+import dev.huck.example.clone.store.FieldMap;
+import dev.huck.example.clone.store.ListValue;
+import dev.huck.example.clone.store.StoredValue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds a value from the elements of a {@code RESTORE} payload. The elements belong to no key yet, so the caller must
+ * store or discard the value.
+ */
+final class RestoredValueBuilder implements RdbValueSink {
+    private static final byte[] NOTHING = {};
+
+    private final CollectionStore elements;
+    private final FieldMap fields;
+    private final SortedSetValue members;
+    private @Nullable ListValue list;
+    private StoredValue.@Nullable DataType kind;
+    /** The content of the value, if it is a string or a stream. */
+    private byte[] content = NOTHING;
+
+    RestoredValueBuilder(CollectionStore elements) {
+        this.elements = elements;
+        fields = FieldMap.create(elements);
+        members = new SortedSetValue(elements, fields);
+    }
+
+    @Override
+    public void string(byte[] string) {
+        kind = StoredValue.DataType.STRING;
+        content = string;
+    }
+
+    @Override
+    public void element(byte[] element) {
+        kind = StoredValue.DataType.LIST;
+        if (list == null) {
+            list = ListValue.create(elements);
+        }
+        list.push(element, false);
+    }
+
+    @Override
+    public void member(byte[] member) throws RdbException {
+        kind = StoredValue.DataType.SET;
+        checkNew(fields.put(member, NOTHING));
+    }
+
+    @Override
+    public void field(byte[] field, byte[] value) throws RdbException {
+        kind = StoredValue.DataType.HASH;
+        checkNew(fields.put(field, value));
+    }
+
+    @Override
+    public void scored(byte[] member, double score) throws RdbException {
+        kind = StoredValue.DataType.ZSET;
+        checkNew(members.score(member));
+        members.put(member, score);
+    }
+
+    private static void checkNew(@Nullable Object old) throws RdbException {
+        if (old != null) {
+            throw RdbException.damaged("a duplicate element");
+        }
+    }
+
+    @Override
+    public void stream(RdbStream stream) {
+        kind = StoredValue.DataType.STREAM;
+        content = RdbStreamConverter.store(stream, elements);
+    }
+
+    StoredValue value() throws RdbException {
+        if (kind == null) {
+            throw RdbException.damaged("a collection without elements");
+        }
+        return value(kind);
+    }
+
+    private StoredValue value(StoredValue.DataType of) {
+        return new StoredValue(
+                of, ExpiryIndex.NONE, list != null ? list.content() : fields.size() > 0 ? fields.content() : content);
+    }
+
+    void discard() {
+        long collection = kind == null ? StoredValue.NO_COLLECTION : value(kind).collection();
+        if (collection != StoredValue.NO_COLLECTION) {
+            elements.collection(collection).clear();
+        }
+    }
+}

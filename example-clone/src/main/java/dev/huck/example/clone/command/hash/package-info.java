@@ -1,0 +1,2 @@
+/** Commands for hashes. */
+package dev.huck.example.clone.command.hash;

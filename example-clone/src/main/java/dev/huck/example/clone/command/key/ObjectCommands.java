@@ -1,0 +1,146 @@
+package dev.huck.example.clone.command.key;
+
+import static dev.huck.raft.api.Arity.arity;
+
+import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.example.clone.store.AccessStats;
+import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.ExpiryIndex;
+import dev.huck.example.clone.store.FieldMap;
+import dev.huck.example.clone.store.PackedFields;
+import dev.huck.example.clone.store.StoredValue;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Integers;
+import dev.huck.raft.api.KeySpec;
+import dev.huck.raft.api.ReadContext;
+import dev.huck.raft.api.Reply;
+
+/**
+ * The {@code OBJECT} subcommands, which inspection tools send for each key. {@code OBJECT ENCODING} reports the
+ * encoding that Redis would use for the value.
+ */
+public final class ObjectCommands {
+    /** The maximum length of a string for which Redis uses the {@code embstr} encoding. */
+    private static final int MAX_EMBSTR_BYTES = 44;
+
+    private static final String POLICY_SWITCH_NOTE =
+            " Please note that when switching between policies at runtime LRU and LFU data will take some time to adjust.";
+
+    private final Database database;
+
+    public ObjectCommands(Database database) {
+        this.database = database;
+    }
+
+    public void declare(CommandTable.Builder table) {
+        table.group("generic", "@keyspace").container("object", "Shows how a value is kept.");
+        add(
+                table,
+                "encoding",
+                "Returns what kind of value this is to Redis.",
+                (context, key, value, reply) -> reply.text(encoding(value)));
+        add(table, "freq", "Returns how often a key is used, under an LFU policy.", this::frequency);
+        add(
+                table,
+                "idletime",
+                "Returns the seconds since a key was used, under an LRU policy; else 0.",
+                this::idleTime);
+        add(table, "refcount", "Returns 1.", (context, key, value, reply) -> reply.integer(1));
+    }
+
+    /** Writes the reply of an {@code OBJECT} subcommand for an existing key. */
+    private interface SubcommandHandler {
+        void write(ReadContext context, byte[] key, StoredValue value, Reply reply);
+    }
+
+    private void add(CommandTable.Builder table, String name, String help, SubcommandHandler answer) {
+        table.read(
+                "object|" + name,
+                arity(2),
+                (context, command, reply) -> answer(context, command, reply, answer),
+                spec -> spec.keys(KeySpec.at(2).access("RO")).help(help, "key"));
+    }
+
+    private void answer(ReadContext context, Command command, Reply reply, SubcommandHandler answer) {
+        byte[] key = command.bytes(1);
+        StoredValue value = database.peek(context, key);
+        if (value == null) {
+            reply.nil();
+        } else {
+            answer.write(context, key, value, reply);
+        }
+    }
+
+    private void frequency(ReadContext context, byte[] key, StoredValue value, Reply reply) {
+        AccessStats.AccessRecord use = database.accessOf(key);
+        if (use == null || !database.settings().policy().isLfu) {
+            throw new CommandException(
+                    "ERR An LFU maxmemory policy is not selected, access frequency not tracked." + POLICY_SWITCH_NOTE);
+        }
+        reply.integer(use.frequencyAt(ExpiryIndex.now(context)));
+    }
+
+    private void idleTime(ReadContext context, byte[] key, StoredValue value, Reply reply) {
+        if (database.settings().policy().isLfu) {
+            throw new CommandException(
+                    "ERR An LFU maxmemory policy is selected, idle time not tracked." + POLICY_SWITCH_NOTE);
+        }
+        AccessStats.AccessRecord use = database.accessOf(key);
+        reply.integer(use == null ? 0 : Math.max(0, ExpiryIndex.now(context) - use.millis()) / 1000);
+    }
+
+    private String encoding(StoredValue value) {
+        byte[] content = value.content();
+        return switch (value.kind()) {
+            case STRING -> encoding(content);
+            case LIST -> "quicklist";
+            case HASH -> fitsListpack(content, 512) ? "listpack" : "hashtable";
+            case SET -> fitsIntset(content) ? "intset" : "hashtable";
+            case ZSET -> fitsListpack(content, 128) ? "listpack" : "skiplist";
+            case STREAM -> "stream";
+        };
+    }
+
+    private static String encoding(byte[] string) {
+        return isInteger(string) ? "int" : string.length <= MAX_EMBSTR_BYTES ? "embstr" : "raw";
+    }
+
+    private static boolean isInteger(byte[] string) {
+        try {
+            Integers.parse(string, 0, string.length);
+            return true;
+        } catch (CommandException e) {
+            return false;
+        }
+    }
+
+    /**
+     * Whether the collection has at most the given number of fields, and all its fields and values are short enough for
+     * a listpack.
+     */
+    private boolean fitsListpack(byte[] content, int maxFields) {
+        return allFieldsMatch(
+                content,
+                maxFields,
+                (field, marked, bytes, offset, length) ->
+                        field.length <= PackedFields.MAX_FIELD_BYTES && length <= PackedFields.MAX_FIELD_BYTES);
+    }
+
+    private boolean fitsIntset(byte[] content) {
+        return allFieldsMatch(content, 512, (member, marked, bytes, offset, length) -> isInteger(member));
+    }
+
+    private boolean allFieldsMatch(byte[] content, int maxFields, CopyOnWriteBTree.EntryVisitor condition) {
+        FieldMap fields = FieldMap.of(database.elements(), content);
+        boolean[] all = {fields.size() <= maxFields};
+        if (all[0]) {
+            fields.visit(new byte[0], (field, marked, bytes, offset, length) -> {
+                all[0] = condition.entry(field, marked, bytes, offset, length);
+                return all[0];
+            });
+        }
+        return all[0];
+    }
+}

@@ -1,0 +1,110 @@
+package dev.huck.example.clone.command.key;
+
+import static dev.huck.raft.api.Arity.atLeast;
+
+import dev.huck.example.clone.command.zset.ScoreCodec;
+import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.FieldMap;
+import dev.huck.example.clone.store.StoredValue;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.KeySpec;
+import dev.huck.raft.api.ReadContext;
+import dev.huck.raft.api.Reply;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/** {@code SCAN}, which iterates over the keys in sorted order, and {@code HSCAN}, {@code SSCAN} and {@code ZSCAN}. */
+public final class ScanCommands {
+    private static final String[] OPTIONS = {"cursor", "[MATCH pattern]", "[COUNT count]", "[TYPE type]"};
+    private static final byte[] BEGINNING = {};
+
+    private final Database database;
+    private final ScanCursors cursors = new ScanCursors();
+
+    public ScanCommands(Database database) {
+        this.database = database;
+    }
+
+    public void declare(CommandTable.Builder table) {
+        table.group("generic", "@keyspace");
+        table.read("scan", atLeast(1), this::scan, spec -> spec.check(command -> ScanOptions.of(command, 0))
+                .help("Returns some keys, and a cursor for the next ones.", OPTIONS));
+        declare(
+                table,
+                "hscan",
+                StoredValue.DataType.HASH,
+                "Returns some fields of a hash with their values, and a cursor.");
+        declare(
+                table,
+                "sscan",
+                StoredValue.DataType.SET,
+                "Returns some members of a set, and a cursor for the next ones.");
+        declare(
+                table,
+                "zscan",
+                StoredValue.DataType.ZSET,
+                "Returns some members of a sorted set with their scores, and a cursor.");
+    }
+
+    private void declare(CommandTable.Builder table, String name, StoredValue.DataType kind, String help) {
+        String group = kind == StoredValue.DataType.ZSET ? "sorted-set" : kind.typeName;
+        table.group(group, "@" + group.replace("-", ""));
+        table.read(
+                name, atLeast(2), (context, command, reply) -> scan(context, command, reply, kind), spec -> spec.keys(
+                                KeySpec.at(1).access("RO", "access"))
+                        .check(command -> ScanOptions.cursor(
+                                command,
+                                1)) // Only the cursor is checked here, because the other options are ignored if the key
+                        // does not exist.
+                        .help(help, "key", OPTIONS[0], OPTIONS[1], OPTIONS[2]));
+    }
+
+    private void scan(ReadContext context, Command command, Reply reply) {
+        ScanOptions options = ScanOptions.of(command, 0);
+        ScanPage page = new ScanPage(options, database.memoryGuard().newCounter());
+        byte[] from = cursors.next(
+                context, options, continues -> database.visit(context, BEGINNING, (key, kind) -> continues.test(key)));
+        database.visit(context, from, (key, kind) -> {
+            if (!page.admits(key)) {
+                return false;
+            }
+            if (options.allows(kind) && options.pattern().matches(key)) {
+                page.add(key);
+            }
+            return true;
+        });
+        page.write(context, reply, cursors);
+    }
+
+    /** Scans the elements of one collection. As in Redis, a small collection is returned in a single page. */
+    private void scan(ReadContext context, Command command, Reply reply, StoredValue.DataType kind) {
+        StoredValue value = database.find(context, command.bytes(0));
+        FieldMap fields = database.fields(value, kind);
+        ScanOptions asked = value == null ? ScanOptions.of(Command.of("", "0"), 0) : ScanOptions.of(command, 1);
+        boolean isPacked = fields.collection() == StoredValue.NO_COLLECTION;
+        ScanOptions options = isPacked ? asked.withoutPaging() : asked;
+        ScanPage page = new ScanPage(options, database.memoryGuard().newCounter());
+        byte[] from = cursors.next(
+                context,
+                options,
+                continues -> fields.visit(BEGINNING, (field, marked, bytes, offset, length) -> continues.test(field)));
+        fields.visit(from, (field, marked, bytes, offset, length) -> {
+            if (!page.admits(field)) {
+                return false;
+            }
+            if (options.pattern().matches(field)) {
+                page.add(field);
+                if (kind == StoredValue.DataType.HASH) {
+                    page.add(Arrays.copyOfRange(bytes, offset, offset + length));
+                } else if (kind == StoredValue.DataType.ZSET) {
+                    double score = ScoreCodec.decode(bytes, offset);
+                    String text = isPacked ? ScoreCodec.packedText(score) : ScoreCodec.text(score);
+                    page.add(text.getBytes(StandardCharsets.US_ASCII));
+                }
+            }
+            return true;
+        });
+        page.write(context, reply, cursors);
+    }
+}

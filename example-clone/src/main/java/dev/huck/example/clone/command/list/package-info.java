@@ -1,0 +1,2 @@
+/** Commands for lists. */
+package dev.huck.example.clone.command.list;

@@ -1,0 +1,70 @@
+package dev.huck.example.clone.command.memory;
+
+import dev.huck.example.clone.store.Database;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.WriteHandler;
+
+/**
+ * Limits how much data one script or transaction may add. The engine checks the heap only before an entry is proposed,
+ * and an entry that exhausts the heap would crash every node, again on each restart. The estimated data size is the
+ * same on all nodes, so all nodes stop at the same command.
+ */
+public final class WriteGrowthLimiter {
+    private static final long MAX_GROWTH_BYTES = 256 << 20;
+    private static final long NOT_MEASURED = -1;
+
+    private final Database database;
+    private CommandTable commands = CommandTable.EMPTY;
+    private boolean isInWrite;
+    private boolean isLimited;
+    /**
+     * The data size before the first nested command. Measuring flushes the buffered tree writes, so simple commands
+     * skip the measurement.
+     */
+    private long initialDataBytes;
+
+    public WriteGrowthLimiter(Database database) {
+        this.database = database;
+    }
+
+    /** Sets the command table, whose {@code denyoom} flags mark the commands that need memory. */
+    public void setCommandTable(CommandTable table) {
+        commands = table;
+    }
+
+    /**
+     * Wraps a write handler so that a command which needs memory is refused once its script or transaction has added
+     * too much data.
+     */
+    public WriteHandler around(WriteHandler handler) {
+        return (context, command, reply) -> {
+            boolean isNested = isInWrite;
+            if (!isNested) {
+                isLimited = !command.name()
+                        .equals("import"); // An import has no limit, because it must accept everything that the source
+                // server accepted.
+                initialDataBytes = NOT_MEASURED;
+            } else if (isLimited) {
+                admit(command);
+            }
+            isInWrite = true;
+            try {
+                handler.run(context, command, reply);
+            } finally {
+                isInWrite = isNested;
+            }
+        };
+    }
+
+    private void admit(Command part) {
+        long dataBytes = database.estimatedBytes();
+        if (initialDataBytes == NOT_MEASURED) {
+            initialDataBytes = dataBytes;
+        } else if (dataBytes - initialDataBytes > MAX_GROWTH_BYTES && KeyEvictor.needsMemory(commands.spec(part))) {
+            throw new CommandException("ERR this script or transaction has added more than " + (MAX_GROWTH_BYTES >> 20)
+                    + " MB of data, which is the limit; split it into several");
+        }
+    }
+}

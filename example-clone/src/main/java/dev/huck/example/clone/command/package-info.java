@@ -1,0 +1,2 @@
+/** The Redis commands of the clone, with one sub-package for each data type or feature. */
+package dev.huck.example.clone.command;

@@ -1,0 +1,315 @@
+package dev.huck.example.clone.command.script;
+
+import static dev.huck.raft.api.Arity.arity;
+import static dev.huck.raft.api.Arity.atLeast;
+
+import dev.huck.example.clone.command.memory.KeyEvictor;
+import dev.huck.example.clone.command.script.EvalVariant.FirstArgument;
+import dev.huck.example.clone.command.support.TransactionBuiltins;
+import dev.huck.example.clone.store.CommandVersionGate;
+import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.ReadyKeys;
+import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.WriteHandler;
+import dev.huck.raft.api.spi.ScriptEngine;
+import dev.huck.raft.api.spi.ScriptEngine.Function;
+import dev.huck.raft.api.spi.ScriptEngine.Script;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** {@code EVAL}, {@code FCALL}, {@code SCRIPT} and their variants. A script is one log entry and runs on every node. */
+public final class ScriptCommands {
+    private static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
+
+    private final Database database;
+    private final CommandTable common;
+    private final ReadyKeys readyKeys;
+    private final KeyEvictor eviction;
+    private final ScriptCache cache = new ScriptCache();
+    private final FunctionRegistry libraries = new FunctionRegistry();
+    private final ScriptAcl user = new ScriptAcl();
+    private CommandTable commands = CommandTable.EMPTY;
+    private @Nullable ScriptEngine engine;
+
+    public ScriptCommands(Database database, ReadyKeys readyKeys, KeyEvictor eviction) {
+        this.eviction = eviction;
+        this.database = database;
+        this.common = TransactionBuiltins.table(database);
+        this.readyKeys = readyKeys;
+    }
+
+    public void declare(CommandTable.Builder table) {
+        table.group("scripting", "@scripting");
+        for (EvalVariant each : EvalVariant.values()) {
+            declare(table, each);
+        }
+        user.declare(table);
+        table.container("script", "Commands for the scripts that the nodes know.");
+        table.write("script|load", arity(2), this::load, spec -> CommandSpec.of("script|load", arity(2))
+                .flags("noscript", "stale")
+                .help("Lets the nodes know a script, and returns its SHA1.", "script"));
+        table.write("script|exists", atLeast(2), this::exists, spec -> CommandSpec.of("script|exists", atLeast(2))
+                .flags("noscript")
+                .help("Tells which scripts the nodes know.", "sha1 ..."));
+        table.write("script|flush", arity(1, 2), this::flush, spec -> CommandSpec.of("script|flush", arity(1, 2))
+                .flags("noscript")
+                .check(ScriptCommands::checkFlush)
+                .help("Lets the nodes forget all scripts.", "[ASYNC|SYNC]"));
+        table.local(
+                "script|kill",
+                arity(1),
+                (command, reply) -> reply.error("NOTBUSY No scripts in execution right now."),
+                spec -> spec.flags("noscript", "allow_busy")
+                        .help("Does nothing: a script that takes too long ends by itself."));
+        new FunctionCommands(this, libraries, database.memoryGuard()).declare(table);
+    }
+
+    private void declare(CommandTable.Builder table, EvalVariant kind) {
+        CommandSpec spec = kind.spec();
+        if (kind.target == FirstArgument.FUNCTION) {
+            WriteHandler call = (context, command, reply) -> call(context, command, reply, kind.isReadOnly);
+            table.write(spec.name(), spec.arity(), call, any -> spec);
+        } else {
+            WriteHandler run = (context, command, reply) -> run(context, command, reply, kind);
+            table.write(spec.name(), spec.arity(), run, any -> spec.check(command -> checkEval(command, kind)));
+        }
+    }
+
+    /** Sets the table of the commands that scripts can call. */
+    public void setCommandTable(CommandTable table) {
+        commands = table;
+        user.setCommandTable(table);
+    }
+
+    /** Refuses a script before it is proposed if some member can't run scripts. */
+    public void route(Applier applier, Command command) {
+        Caller caller = applier.caller();
+        if (caller == Caller.NONE
+                || !(EvalVariant.includes(command) || command.name().equals("script"))) {
+            return;
+        }
+        CommandVersionGate.checkScriptBeforeProposal(caller.version(), command);
+    }
+
+    /**
+     * Replaces the script of a restricted user with a command that includes the user's name. Returns false if the
+     * command is unchanged.
+     */
+    public static boolean attachUser(Applier applier, Command command) {
+        Caller caller = applier.caller();
+        Command named = caller == Caller.NONE ? null : ScriptAcl.wrapWithUser(caller, command);
+        if (named != null) {
+            applier.replace(named);
+        }
+        return named != null;
+    }
+
+    /** Returns the script-related fields of {@code INFO memory}. */
+    public Map<String, String> info() {
+        Map<String, String> lines = new LinkedHashMap<>();
+        lines.put("number_of_cached_scripts", Integer.toString(cache.size()));
+        lines.put(
+                "number_of_functions",
+                Integer.toString(libraries.all().stream()
+                        .mapToInt(each -> each.functions().size())
+                        .sum()));
+        lines.put("number_of_libraries", Integer.toString(libraries.all().size()));
+        return lines;
+    }
+
+    private static void checkEval(Command eval, EvalVariant kind) {
+        if (kind.target == FirstArgument.SHA1
+                && eval.string(0).length() != 40) { // Redis reports this error before it validates the other arguments.
+            throw new CommandException(NO_SCRIPT);
+        }
+        checkKeys(eval);
+    }
+
+    private static void checkKeys(Command eval) {
+        long keys = eval.integer(1);
+        if (keys > eval.count() - 2) {
+            throw new CommandException("ERR Number of keys can't be greater than number of args");
+        } else if (keys < 0) {
+            throw new CommandException("ERR Number of keys can't be negative");
+        }
+    }
+
+    private static void checkKeysOfCall(Command fcall) {
+        try {
+            fcall.integer(1);
+        } catch (CommandException e) {
+            throw new CommandException("ERR Bad number of keys provided");
+        }
+        checkKeys(fcall);
+    }
+
+    private static void checkFlush(Command flush) {
+        if (flush.count() == 2 && !flush.is(1, "sync") && !flush.is(1, "async")) {
+            throw new CommandException("ERR SCRIPT FLUSH only support SYNC|ASYNC option");
+        }
+    }
+
+    private ScriptEngine engine() throws IOException {
+        if (engine == null) {
+            engine = ScriptEngineLoader.open();
+        }
+        return engine;
+    }
+
+    private void run(WriteContext context, Command command, Reply reply, EvalVariant kind) throws IOException {
+        CommandVersionGate.requireScripts(context.version(), command);
+        Script script;
+        if (kind.target == FirstArgument.SHA1) {
+            script = cache.find(command.string(0));
+            if (script == null) {
+                throw new CommandException(NO_SCRIPT);
+            }
+        } else {
+            byte[] source = command.bytes(0);
+            script = new Script(ScriptCache.name(source), source);
+        }
+        ScriptShebang header = ScriptShebang.of(script.source());
+        Script code = new Script(script.name(), header.code());
+        engine().check(code);
+        cache.addEvaluated(script);
+        if (ScriptShebang.isPresentIn(script.source())) {
+            admit(header.flags());
+        }
+        boolean mayOnlyRead = kind.isReadOnly || header.flags().contains(ScriptShebang.NO_WRITES);
+        runAtomically(() -> engine().run(
+                        code,
+                        new ScriptInvocation(
+                                context, commands, common, user, database.memoryGuard(), command, mayOnlyRead),
+                        reply));
+    }
+
+    private void call(WriteContext context, Command command, Reply reply, boolean isReadOnly) throws IOException {
+        CommandVersionGate.requireScripts(context.version(), command);
+        FunctionLibrary library = libraries.withFunction(command.string(0));
+        Function function = library == null ? null : library.function(command.string(0));
+        if (library == null || function == null) {
+            throw new CommandException("ERR Function not found");
+        }
+        checkKeysOfCall(command); // Redis also checks the keys only after it has found the function.
+        boolean mayOnlyRead = function.flags().contains(ScriptShebang.NO_WRITES);
+        if (isReadOnly && !mayOnlyRead) {
+            throw new CommandException("ERR Can not execute a script with write flag using *_ro command.");
+        }
+        admit(function.flags());
+        runAtomically(() -> engine().call(
+                        code(library.source()),
+                        function.name(),
+                        new ScriptInvocation(
+                                context, commands, common, user, database.memoryGuard(), command, mayOnlyRead),
+                        reply));
+    }
+
+    private void admit(Collection<String> flags) {
+        eviction.admitScript(!flags.contains(ScriptShebang.NO_WRITES), flags.contains(ScriptShebang.ALLOW_OOM));
+    }
+
+    private interface ScriptBody {
+        void run() throws IOException;
+    }
+
+    /** Runs a script like a transaction: its commands never block, and no other client's command runs in between. */
+    private void runAtomically(ScriptBody script) throws IOException {
+        boolean before = readyKeys.inTransaction();
+        int selected = database.selected();
+        readyKeys.inTransaction(true);
+        try {
+            script.run();
+        } finally {
+            readyKeys.inTransaction(before);
+            database.select(selected);
+        }
+    }
+
+    private static Script code(byte[] library) {
+        return new Script(
+                ScriptCache.name(library),
+                FunctionLibrary.LibraryHeader.of(library).code());
+    }
+
+    /** Loads a library into the script engine to find the functions that it registers. */
+    FunctionLibrary library(byte[] source) throws IOException {
+        String name = FunctionLibrary.LibraryHeader.of(source).name();
+        List<Function> functions = engine().functions(code(source));
+        if (functions.isEmpty()) {
+            throw new CommandException("ERR No functions registered");
+        }
+        return new FunctionLibrary(name, source, functions);
+    }
+
+    private void load(WriteContext context, Command command, Reply reply) throws IOException {
+        CommandVersionGate.requireScripts(context.version(), command);
+        byte[] source = command.bytes(1);
+        Script script = new Script(ScriptCache.name(source), source);
+        engine().check(new Script(script.name(), ScriptShebang.of(source).code()));
+        cache.load(script);
+        reply.text(script.name());
+    }
+
+    private void exists(WriteContext context, Command command, Reply reply) {
+        CommandVersionGate.requireScripts(context.version(), command);
+        reply.array(command.count() - 1);
+        for (int i = 1; i < command.count(); i++) {
+            reply.integer(cache.find(command.string(i)) == null ? 0 : 1);
+        }
+    }
+
+    private void flush(WriteContext context, Command command, Reply reply) {
+        CommandVersionGate.requireScripts(context.version(), command);
+        cache.clear();
+        reply.ok();
+    }
+
+    /** A copy of the cached scripts and the function libraries, for a snapshot. */
+    public record CapturedScripts(ScriptCache.CapturedScriptCache cache, List<byte[]> libraries) {
+        /**
+         * Writes the snapshot section that follows the keys. An empty last section is omitted, so that the first
+         * release can read the snapshot.
+         */
+        public void write(DataOutput out, boolean hasLaterSection) throws IOException {
+            if (hasLaterSection || !cache.isEmpty() || !libraries.isEmpty()) {
+                cache.write(out);
+                ScriptCache.write(libraries, out);
+            }
+        }
+    }
+
+    public boolean hasLibraries() {
+        return !libraries.all().isEmpty();
+    }
+
+    public CapturedScripts capture() {
+        return new CapturedScripts(
+                cache.capture(),
+                libraries.all().stream().map(FunctionLibrary::source).toList());
+    }
+
+    public void restore(DataInput in) throws IOException {
+        if (!cache.restore(in)) {
+            return;
+        }
+        List<FunctionLibrary> restored = new ArrayList<>();
+        for (byte[] source : ScriptCache.read(in)) {
+            restored.add(library(source));
+        }
+        libraries.add(restored, false, true);
+    }
+}

@@ -1,0 +1,47 @@
+package dev.huck.example.clone.command.script;
+
+import dev.huck.raft.api.spi.ScriptEngine;
+import dev.huck.raft.api.spi.ScriptEngineProvider;
+import java.io.IOException;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds the Lua engine, if this process has one. The engine is an optional module and is not available on every
+ * platform.
+ */
+public final class ScriptEngineLoader {
+    private static final Logger LOG = LoggerFactory.getLogger(ScriptEngineLoader.class);
+    private static final @Nullable ScriptEngineProvider LUA = find();
+
+    private ScriptEngineLoader() {}
+
+    public static boolean isAvailable() {
+        return LUA != null;
+    }
+
+    /** Opens a script engine for one state machine. */
+    static ScriptEngine open() throws IOException {
+        if (LUA == null) {
+            throw new IOException("this node can't run scripts");
+        }
+        return LUA.open();
+    }
+
+    private static @Nullable ScriptEngineProvider find() {
+        try {
+            for (ScriptEngineProvider provider : ServiceLoader.load(ScriptEngineProvider.class)) {
+                if (provider.language().equals("lua")) {
+                    provider.open().close();
+                    return provider;
+                }
+            }
+        } catch (IOException | RuntimeException | ServiceConfigurationError | LinkageError e) {
+            LOG.warn("this node can't run scripts, so its cluster refuses them: {}", e.getMessage());
+        }
+        return null;
+    }
+}

@@ -1,0 +1,166 @@
+package dev.huck.example.clone.command.script;
+
+import dev.huck.example.clone.command.stream.StreamReadOptions;
+import dev.huck.example.clone.store.MemoryGuard;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.spi.ScriptEngine;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/**
+ * One execution of a script. It supplies the keys and arguments, and runs the script's commands one by one, as in a
+ * transaction.
+ */
+final class ScriptInvocation implements ScriptEngine.Run {
+    /**
+     * Commands that scripts may not call, because their replies differ between nodes or depend on a connection. Redis
+     * forbids most of them in scripts too. They are listed by name, not found by flag: a script can store the error, so
+     * the error must not depend on which commands a node's engine and transport declare. Some of these commands are not
+     * implemented at all.
+     */
+    private static final Set<String> NODE_LOCAL_COMMANDS = Set.of(
+            "acl",
+            "auth",
+            "bgrewriteaof",
+            "bgsave",
+            "client",
+            "cluster",
+            "config",
+            "debug",
+            "failover",
+            "hello",
+            "info",
+            "monitor",
+            "psubscribe",
+            "psync",
+            "punsubscribe",
+            "quit",
+            "replconf",
+            "replicaof",
+            "reset",
+            "role",
+            "save",
+            "shutdown",
+            "slaveof",
+            "ssubscribe",
+            "subscribe",
+            "sunsubscribe",
+            "sync",
+            "unsubscribe",
+            "wait");
+
+    /** An upper bound on the memory overhead of one stored element. */
+    private static final int MAX_ELEMENT_OVERHEAD_BYTES = 128;
+
+    private final WriteContext context;
+    private final CommandTable commands;
+    private final CommandTable common;
+    private final ScriptAcl user;
+    private final boolean isReadOnly;
+    private final MemoryGuard memoryGuard;
+    private final MemoryGuard.AllocationCounter published;
+    private final List<byte[]> keys = new ArrayList<>();
+    private final List<byte[]> arguments = new ArrayList<>();
+    /** The data size up to which the script may grow the data without a memory check. */
+    private final long uncheckedDataBytes;
+
+    /**
+     * Creates an invocation from an {@code EVAL} or {@code FCALL} command.
+     *
+     * @param eval the command, whose second argument is the number of keys, followed by the keys and the other
+     *     arguments
+     * @param isReadOnly whether the script is forbidden to write
+     */
+    ScriptInvocation(
+            WriteContext context,
+            CommandTable commands,
+            CommandTable common,
+            ScriptAcl user,
+            MemoryGuard memoryGuard,
+            Command eval,
+            boolean isReadOnly) {
+        this.context = context;
+        this.commands = commands;
+        this.common = common;
+        this.user = user;
+        this.memoryGuard = memoryGuard;
+        this.published = memoryGuard.newCounter();
+        this.uncheckedDataBytes =
+                memoryGuard.dataBytes() + 2L * eval.encodedLength() + (long) MAX_ELEMENT_OVERHEAD_BYTES * eval.count();
+        this.isReadOnly = isReadOnly;
+        long last = 1 + eval.integer(1);
+        for (int i = 2; i < eval.count(); i++) {
+            (i <= last ? keys : arguments).add(eval.bytes(i));
+        }
+    }
+
+    @Override
+    public List<byte[]> keys() {
+        return keys;
+    }
+
+    @Override
+    public List<byte[]> arguments() {
+        return arguments;
+    }
+
+    @Override
+    public RandomGenerator random() {
+        return context.random();
+    }
+
+    @Override
+    public boolean mayCall(Command command) {
+        return user.isPermitted(context, command);
+    }
+
+    @Override
+    public void call(Command command, Reply reply) throws IOException {
+        if (NODE_LOCAL_COMMANDS.contains(command.name())) {
+            throw new CommandException("ERR This Redis command is not allowed from script");
+        }
+        CommandTable table = common.contains(command.name()) ? common : commands;
+        CommandSpec spec = table.spec(command);
+        if (spec == null) {
+            throw new CommandException("ERR Unknown Redis command called from script");
+        }
+        if (!spec.arity().accepts(command.count())) {
+            throw new CommandException("ERR Wrong number of args calling Redis command from script");
+        }
+        if (spec.flags().contains("noscript") || spec.flags().contains("internal")) {
+            throw new CommandException("ERR This Redis command is not allowed from script");
+        }
+        user.check(context, command);
+        if (isReadOnly && spec.flags().contains("write")) {
+            throw new CommandException("ERR Write commands are not allowed from read-only scripts.");
+        }
+        StreamReadOptions.checkInScript(command);
+        checkMemory(spec, command);
+        table.run(context, command, reply);
+    }
+
+    /**
+     * Checks the memory for one command of the script. A script that only moves data or stores its own arguments passes
+     * this check, like any other write, and so is not stopped halfway.
+     */
+    private void checkMemory(CommandSpec spec, Command command) {
+        if (spec.flags().contains("denyoom")) {
+            memoryGuard.checkFurtherGrowth(memoryGuard.dataBytes() - uncheckedDataBytes, command.encodedLength());
+        } else if (spec.flags().contains("pubsub")) { // Published messages stay in memory until the script ends.
+            published.add((long) command.length(0) + command.length(1));
+        }
+    }
+
+    @Override
+    public long longest() {
+        return memoryGuard.maxStringBytes();
+    }
+}

@@ -1,0 +1,2 @@
+/** Commands for sets. */
+package dev.huck.example.clone.command.set;

@@ -1,0 +1,218 @@
+package dev.huck.example.clone.command.stream;
+
+import dev.huck.example.clone.btree.PrefixRange;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A consumer group that is opened for one command: its read position, its consumers and their unacknowledged entries.
+ * All of this state is in the {@code CollectionStore}, so a change does not touch the stream's key. Times are Unix
+ * times in milliseconds.
+ */
+public final class ConsumerGroup {
+    /** The value of a group's count of read entries if that count is unknown. */
+    static final long UNKNOWN = -1;
+
+    private static final byte[] NOTHING = {};
+
+    /** A consumer, with the time at which it last read or claimed entries. */
+    public @SuppressWarnings("ArrayRecordComponent") // never compared
+    record GroupConsumer(byte[] name, long seen) {}
+
+    /** A delivered but unacknowledged entry, with its consumer, last delivery time and delivery count. */
+    public @SuppressWarnings("ArrayRecordComponent") // never compared
+    record PendingEntry(StreamId id, byte[] consumer, long delivered, long deliveries) {
+        /** Returns the milliseconds since the entry was last delivered. */
+        long idle(long now) {
+            return Math.max(0, now - delivered);
+        }
+
+        private byte[] encode() {
+            return ByteBuffer.allocate(2 * Long.BYTES + consumer.length)
+                    .putLong(delivered)
+                    .putLong(deliveries)
+                    .put(consumer)
+                    .array();
+        }
+
+        private static PendingEntry decode(StreamId id, ByteBuffer in) {
+            long delivered = in.getLong();
+            long deliveries = in.getLong();
+            byte[] consumer = new byte[in.remaining()];
+            in.get(consumer);
+            return new PendingEntry(id, consumer, delivered, deliveries);
+        }
+    }
+
+    private final byte[] name;
+    /** The read positions of all groups of the stream, by group name. */
+    private final PrefixRange positions;
+    /** The range of this group, which contains the consumers, the pending entries and the index by consumer. */
+    private final PrefixRange groupRegion;
+
+    private final PrefixRange consumers;
+    private final PrefixRange pending;
+    /** An index of the IDs in {@link #pending}, each prefixed with the name of its consumer. */
+    private final PrefixRange byConsumer;
+
+    private StreamId lastDelivered = StreamId.MIN;
+    private long entriesRead;
+
+    ConsumerGroup(byte[] name, PrefixRange positions, PrefixRange ofGroups) {
+        this.name = name;
+        this.positions = positions;
+        groupRegion = named(ofGroups, name);
+        consumers = groupRegion.within(new byte[] {0});
+        pending = groupRegion.within(new byte[] {1});
+        byConsumer = groupRegion.within(new byte[] {2});
+    }
+
+    /** Returns the sub-range for a name. The name's length comes first, because one name may be a prefix of another. */
+    private static PrefixRange named(PrefixRange region, byte[] name) {
+        return region.within(ByteBuffer.allocate(Integer.BYTES + name.length)
+                .putInt(name.length)
+                .put(name)
+                .array());
+    }
+
+    /** Loads the read position that {@link #moveTo} has stored. */
+    ConsumerGroup at(ByteBuffer position) {
+        lastDelivered = StreamId.read(position);
+        entriesRead = position.getLong();
+        return this;
+    }
+
+    public byte[] name() {
+        return name;
+    }
+
+    public StreamId lastDelivered() {
+        return lastDelivered;
+    }
+
+    /** Returns the number of entries ever added to the stream up to {@link #lastDelivered}, or {@link #UNKNOWN}. */
+    public long entriesRead() {
+        return entriesRead;
+    }
+
+    /** Stores the group's read position: {@link #lastDelivered} and {@link #entriesRead}. */
+    void moveTo(StreamId id, long entries) {
+        lastDelivered = id;
+        entriesRead = entries;
+        positions.put(
+                name,
+                ByteBuffer.allocate(StreamId.BYTES + Long.BYTES)
+                        .put(id.encode())
+                        .putLong(entries)
+                        .array());
+    }
+
+    void destroy() {
+        positions.remove(name);
+        groupRegion.clear();
+    }
+
+    boolean hasConsumer(byte[] consumer) {
+        return consumers.get(consumer) != null;
+    }
+
+    /** Adds a consumer, or updates the time at which the consumer was last seen. */
+    public void putConsumer(byte[] consumer, long seen) {
+        consumers.put(consumer, ByteBuffer.allocate(Long.BYTES).putLong(seen).array());
+    }
+
+    /** Removes a consumer with its pending entries. */
+    void removeConsumer(byte[] consumer) {
+        PrefixRange ids = named(byConsumer, consumer);
+        while (ids.size() > 0) {
+            acknowledge(StreamId.decode(ids.nth(0)));
+        }
+        consumers.remove(consumer);
+    }
+
+    long countConsumers() {
+        return consumers.size();
+    }
+
+    /** Returns the consumers, ordered by name. */
+    public List<GroupConsumer> consumers() {
+        List<GroupConsumer> found = new ArrayList<>();
+        consumers.visit(
+                NOTHING,
+                (consumer, marked, bytes, offset, length) -> found.add(
+                        new GroupConsumer(consumer, ByteBuffer.wrap(bytes).getLong(offset))));
+        return found;
+    }
+
+    long countPending() {
+        return pending.size();
+    }
+
+    long countPending(byte[] consumer) {
+        return named(byConsumer, consumer).size();
+    }
+
+    /** Returns the ID of the pending entry at a zero-based position. */
+    StreamId pendingId(long rank) {
+        return StreamId.decode(pending.nth(rank));
+    }
+
+    @Nullable
+    PendingEntry pending(StreamId id) {
+        byte[] stored = pending.get(id.encode());
+        return stored == null ? null : PendingEntry.decode(id, ByteBuffer.wrap(stored));
+    }
+
+    /**
+     * Returns a limited number of pending entries, starting at an ID.
+     *
+     * @param consumer the consumer whose entries are returned; null for all consumers
+     */
+    public List<PendingEntry> pending(byte @Nullable [] consumer, StreamId from, long limit) {
+        List<PendingEntry> found = new ArrayList<>();
+        visitPending(consumer, from, entry -> found.size() < limit && found.add(entry));
+        return found;
+    }
+
+    /**
+     * Visits pending entries, starting at an ID, until the visitor returns false. The visitor must not modify the
+     * group.
+     */
+    void visitPending(byte @Nullable [] consumer, StreamId from, Predicate<PendingEntry> visitor) {
+        if (consumer == null) {
+            pending.visit(
+                    from.encode(),
+                    (id, marked, bytes, offset, length) -> visitor.test(
+                            PendingEntry.decode(StreamId.decode(id), ByteBuffer.wrap(bytes, offset, length))));
+        } else {
+            named(byConsumer, consumer)
+                    .visit(
+                            from.encode(),
+                            (id, marked, bytes, offset, length) ->
+                                    visitor.test(Objects.requireNonNull(pending(StreamId.decode(id)))));
+        }
+    }
+
+    /** Adds a pending entry, or replaces the pending entry with the same ID. The entry's consumer must exist. */
+    public void putPending(PendingEntry entry) {
+        acknowledge(entry.id());
+        byte[] id = entry.id().encode();
+        pending.put(id, entry.encode());
+        named(byConsumer, entry.consumer()).put(id, NOTHING);
+    }
+
+    /** Removes a pending entry, and returns whether the entry was pending. */
+    boolean acknowledge(StreamId id) {
+        byte[] key = id.encode();
+        byte[] old = pending.remove(key);
+        if (old != null) {
+            named(byConsumer, PendingEntry.decode(id, ByteBuffer.wrap(old)).consumer())
+                    .remove(key);
+        }
+        return old != null;
+    }
+}

@@ -1,0 +1,164 @@
+package dev.huck.example.clone.command.stream;
+
+import static dev.huck.raft.api.Arity.arity;
+import static dev.huck.raft.api.Arity.atLeast;
+
+import dev.huck.example.clone.command.stream.ConsumerGroup.GroupConsumer;
+import dev.huck.example.clone.command.stream.ConsumerGroup.PendingEntry;
+import dev.huck.example.clone.store.ExpiryIndex;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.ReadContext;
+import dev.huck.raft.api.Reply;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The {@code XINFO} subcommands, which describe a stream, its consumer groups and their consumers. */
+public final class XinfoCommands {
+    /** The default number of entries in each list of {@code XINFO STREAM FULL}. */
+    private static final long DEFAULT_FULL_COUNT = 10;
+
+    private final StreamCommands streams;
+
+    public XinfoCommands(StreamCommands streams) {
+        this.streams = streams;
+    }
+
+    public void declare(CommandTable.Builder table) {
+        table.group("stream", "@stream").container("xinfo", "Describes a stream and its consumer groups.");
+        table.read("xinfo|stream", atLeast(2), this::stream, spec -> spec.keys(2, 2, 1)
+                .help("Describes a stream; with FULL its entries and groups too.", "key", "[FULL [COUNT count]]"));
+        table.read("xinfo|groups", arity(2), this::groups, spec -> spec.keys(2, 2, 1)
+                .help("Describes the groups of a stream.", "key"));
+        table.read("xinfo|consumers", arity(3), this::consumers, spec -> spec.keys(2, 2, 1)
+                .help("Describes the consumers of a group.", "key", "group"));
+    }
+
+    private StreamValue find(ReadContext context, Command xinfo) {
+        StreamValue stream = streams.find(context, xinfo.bytes(1));
+        if (stream == null) {
+            throw StreamCommands.noSuchKey();
+        }
+        return stream;
+    }
+
+    private void stream(ReadContext context, Command command, Reply reply) {
+        StreamValue stream = find(context, command);
+        if (command.count() == 2) {
+            reply.map(10);
+            writeNumbers(reply, stream);
+            field(reply, "groups", stream.groups().size());
+            writeEnd(reply, "first-entry", stream.entry(stream.firstId()));
+            writeEnd(reply, "last-entry", stream.entry(stream.topId()));
+            return;
+        }
+        long limit = parseFullCount(command);
+        List<StreamEntry> entries = stream.range(StreamId.MIN, StreamId.MAX, limit);
+        reply.map(9);
+        writeNumbers(reply, stream);
+        reply.text("entries");
+        StreamEntry.write(reply, entries);
+        List<ConsumerGroup> groups = stream.groups();
+        reply.text("groups");
+        reply.array(groups.size());
+        groups.forEach(group -> writeInFull(reply, stream, group, limit));
+    }
+
+    private static long parseFullCount(Command xinfo) {
+        boolean hasCount = xinfo.count() == 5 && xinfo.is(3, "count");
+        if (!xinfo.is(2, "full") || !(hasCount || xinfo.count() == 3)) {
+            throw XgroupCommands.wrongSubcommand(xinfo);
+        }
+        long count = hasCount ? xinfo.integer(4) : DEFAULT_FULL_COUNT;
+        return count < 0 ? DEFAULT_FULL_COUNT : count == 0 ? Long.MAX_VALUE : count;
+    }
+
+    private static void writeNumbers(Reply reply, StreamValue stream) {
+        long blocks = stream.blocks().count();
+        field(reply, "length", stream.length());
+        // The clone has no radix tree, but clients expect these fields.
+        field(reply, "radix-tree-keys", blocks);
+        field(reply, "radix-tree-nodes", blocks + 1);
+        field(reply, "last-generated-id", stream.lastId().toString());
+        field(reply, "max-deleted-entry-id", stream.lastDeleted().toString());
+        field(reply, "entries-added", stream.added());
+        field(reply, "recorded-first-entry-id", stream.firstId().toString());
+    }
+
+    private static void writeEnd(Reply reply, String name, @Nullable StreamEntry entry) {
+        reply.text(name);
+        if (entry == null) {
+            reply.nil();
+        } else {
+            entry.write(reply);
+        }
+    }
+
+    private static void writeInFull(Reply reply, StreamValue stream, ConsumerGroup group, long limit) {
+        reply.map(7);
+        field(reply, "name", group.name());
+        writePosition(reply, stream, group);
+        field(reply, "pel-count", group.countPending());
+        writePending(reply, group.pending(null, StreamId.MIN, limit), true);
+        List<GroupConsumer> consumers = group.consumers();
+        reply.text("consumers");
+        reply.array(consumers.size());
+        for (GroupConsumer consumer : consumers) {
+            reply.map(4);
+            field(reply, "name", consumer.name());
+            field(reply, "seen-time", consumer.seen());
+            field(reply, "pel-count", group.countPending(consumer.name()));
+            writePending(reply, group.pending(consumer.name(), StreamId.MIN, limit), false);
+        }
+    }
+
+    private static void writePending(Reply reply, List<PendingEntry> entries, boolean withConsumer) {
+        reply.text("pending");
+        reply.array(entries.size());
+        for (PendingEntry pending : entries) {
+            reply.array(withConsumer ? 4 : 3);
+            reply.text(pending.id().toString());
+            if (withConsumer) {
+                reply.bulk(pending.consumer());
+            }
+            reply.integer(pending.delivered());
+            reply.integer(pending.deliveries());
+        }
+    }
+
+    private static void writePosition(Reply reply, StreamValue stream, ConsumerGroup group) {
+        field(reply, "last-delivered-id", group.lastDelivered().toString());
+        field(reply, "entries-read", group.entriesRead() == ConsumerGroup.UNKNOWN ? null : (Long) group.entriesRead());
+        field(reply, "lag", new ConsumerGroupLag(stream).lag(group));
+    }
+
+    private void groups(ReadContext context, Command command, Reply reply) {
+        StreamValue stream = find(context, command);
+        List<ConsumerGroup> groups = stream.groups();
+        reply.array(groups.size());
+        for (ConsumerGroup group : groups) {
+            reply.map(6);
+            field(reply, "name", group.name());
+            field(reply, "consumers", group.countConsumers());
+            field(reply, "pending", group.countPending());
+            writePosition(reply, stream, group);
+        }
+    }
+
+    private void consumers(ReadContext context, Command command, Reply reply) {
+        ConsumerGroup group = XgroupCommands.group(find(context, command), command);
+        List<GroupConsumer> consumers = group.consumers();
+        reply.array(consumers.size());
+        for (GroupConsumer consumer : consumers) {
+            reply.map(3);
+            field(reply, "name", consumer.name());
+            field(reply, "pending", group.countPending(consumer.name()));
+            field(reply, "idle", Math.max(0, ExpiryIndex.now(context) - consumer.seen()));
+        }
+    }
+
+    private static void field(Reply reply, String name, @Nullable Object value) {
+        reply.text(name);
+        reply.value(value);
+    }
+}

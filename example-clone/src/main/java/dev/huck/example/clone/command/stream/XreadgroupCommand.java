@@ -1,0 +1,165 @@
+package dev.huck.example.clone.command.stream;
+
+import static dev.huck.raft.api.Arity.atLeast;
+
+import dev.huck.example.clone.command.stream.ConsumerGroup.PendingEntry;
+import dev.huck.example.clone.command.stream.XreadCommand.StreamReadResult;
+import dev.huck.example.clone.store.Database;
+import dev.huck.example.clone.store.ExpiryIndex;
+import dev.huck.example.clone.store.MemoryGuard;
+import dev.huck.example.clone.store.ReadyKeys;
+import dev.huck.example.clone.store.StoredValue;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.WriteContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * {@code XREADGROUP}: delivers each new entry to one consumer of a group. The entry stays pending until it is
+ * acknowledged.
+ */
+public final class XreadgroupCommand {
+    private final Database database;
+    private final StreamCommands streams;
+    private final XgroupCommands groups;
+    private final BlockingStreamReads blocking;
+
+    public XreadgroupCommand(Database database, StreamCommands streams, XgroupCommands groups, ReadyKeys readyKeys) {
+        this.database = database;
+        this.streams = streams;
+        this.groups = groups;
+        blocking = new BlockingStreamReads(database, readyKeys);
+    }
+
+    public void declare(CommandTable.Builder table) {
+        table.group("stream", "@stream");
+        table.blocking("xreadgroup", atLeast(6), this::read, spec -> spec.keys(StreamReadOptions.GROUP_KEYS)
+                .help(
+                        "Returns a consumer's pending entries after an ID; with > as ID new ones, or waits for some.",
+                        "GROUP group consumer",
+                        "[COUNT count]",
+                        "[BLOCK milliseconds]",
+                        "[NOACK]",
+                        "STREAMS key ...",
+                        "id ...")
+                .check(StreamReadOptions::new));
+    }
+
+    private void read(WriteContext context, Command command, Reply reply) {
+        StreamReadOptions options = new StreamReadOptions(command);
+        List<StreamReadResult> found = context.hasWaited() ? findAfterWakeup(context, options) : find(context, options);
+        if (!found.isEmpty() || !blocking.tryBlock(context, options)) {
+            XreadCommand.write(reply, options, found);
+        }
+    }
+
+    private List<StreamReadResult> find(WriteContext context, StreamReadOptions options) {
+        List<StreamValue> all = new ArrayList<>();
+        for (int i = 0; i < options.size(); i++) {
+            StreamValue stream = streams.find(context, options.key(i));
+            if (stream == null || stream.group(options.group()) == null) {
+                throw XgroupCommands.noKeyOrGroup(options.key(i), options.group(), " in XREADGROUP with GROUP option");
+            }
+            var unused =
+                    options.id(i); // All IDs are validated first, so that nothing is delivered if an ID is invalid.
+            all.add(stream);
+        }
+        List<StreamReadResult> found = new ArrayList<>();
+        MemoryGuard.AllocationCounter allocations = database.memoryGuard().newCounter();
+        for (int i = 0; i < options.size(); i++) {
+            StreamValue stream = all.get(i);
+            ConsumerGroup group = Objects.requireNonNull(stream.group(
+                    options.group())); // The group is reloaded because the command may name the same key twice.
+            StreamId after = options.id(i);
+            List<StreamEntry> entries = after == null
+                    ? deliverNew(context, options, i, stream, group, allocations)
+                    : deliverPending(context, options, i, stream, group, after, allocations);
+            if (after != null || !entries.isEmpty()) {
+                found.add(new StreamReadResult(i, entries));
+            }
+        }
+        return found;
+    }
+
+    /** Delivers the entries that arrived while the command was blocked. */
+    private List<StreamReadResult> findAfterWakeup(WriteContext context, StreamReadOptions options) {
+        for (int i : blocking.streamsInReadyOrder(context, options)) {
+            StoredValue value = database.find(context, options.key(i));
+            if (value == null || value.kind() != StoredValue.DataType.STREAM) {
+                throw new CommandException("UNBLOCKED the stream key no longer exists");
+            }
+            StreamValue stream = streams.of(value);
+            ConsumerGroup group = stream.group(options.group());
+            if (group == null) {
+                throw new CommandException("NOGROUP the consumer group this client was blocked on no longer exists");
+            }
+            List<StreamEntry> entries = deliverNew(
+                    context, options, i, stream, group, database.memoryGuard().newCounter());
+            if (!entries.isEmpty()) {
+                return List.of(new StreamReadResult(i, entries));
+            }
+        }
+        return List.of();
+    }
+
+    /**
+     * Delivers entries that no consumer of the group has received yet. Changes nothing if there are no such entries.
+     */
+    private List<StreamEntry> deliverNew(
+            WriteContext context,
+            StreamReadOptions options,
+            int which,
+            StreamValue stream,
+            ConsumerGroup group,
+            MemoryGuard.AllocationCounter allocations) {
+        List<StreamEntry> entries =
+                stream.after(group.lastDelivered(), options.maxEntries(context.hasWaited()), allocations);
+        if (entries.isEmpty()) {
+            return entries;
+        }
+        byte[] consumer = options.consumer();
+        groups.touchConsumer(context, options.key(which), group, consumer);
+        ConsumerGroupLag progress = new ConsumerGroupLag(stream);
+        long read = group.entriesRead();
+        for (StreamEntry entry : entries) {
+            read = progress.entriesReadAfter(read, entry.id());
+            if (options.needsAck()) {
+                group.putPending(new PendingEntry(entry.id(), consumer, ExpiryIndex.now(context), 1));
+            }
+        }
+        group.moveTo(entries.get(entries.size() - 1).id(), read);
+        return entries;
+    }
+
+    /** Delivers the consumer's own pending entries again. */
+    private List<StreamEntry> deliverPending(
+            WriteContext context,
+            StreamReadOptions options,
+            int which,
+            StreamValue stream,
+            ConsumerGroup group,
+            StreamId after,
+            MemoryGuard.AllocationCounter allocations) {
+        byte[] consumer = options.consumer();
+        groups.touchConsumer(context, options.key(which), group, consumer);
+        List<StreamEntry> entries = new ArrayList<>();
+        for (PendingEntry pending : group.pending(consumer, after.next(), options.maxEntries(false))) {
+            // At least one entry is returned, because an empty reply would mean that no entry is pending.
+            if (!entries.isEmpty() && allocations.isFull()) {
+                break;
+            }
+            StreamEntry entry = stream.entry(pending.id());
+            allocations.count(entry == null ? 0 : entry.size());
+            if (entry != null) {
+                group.putPending(
+                        new PendingEntry(pending.id(), consumer, ExpiryIndex.now(context), pending.deliveries() + 1));
+            }
+            entries.add(entry == null ? StreamEntry.deleted(pending.id()) : entry);
+        }
+        return entries;
+    }
+}

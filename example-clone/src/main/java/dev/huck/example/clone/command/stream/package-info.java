@@ -1,0 +1,2 @@
+/** The stream data type, its consumer groups and its commands. */
+package dev.huck.example.clone.command.stream;

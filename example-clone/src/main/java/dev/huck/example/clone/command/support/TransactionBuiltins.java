@@ -1,0 +1,75 @@
+package dev.huck.example.clone.command.support;
+
+import static dev.huck.raft.api.Arity.arity;
+import static dev.huck.raft.api.Arity.atLeast;
+
+import dev.huck.example.clone.store.Database;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Reply;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+
+/**
+ * The built-in commands ({@code PING}, {@code TIME}, {@code PUBLISH} and others) for use inside a transaction or
+ * script. There they are part of a log entry, so they use its timestamp and reply the same on every node.
+ */
+public final class TransactionBuiltins {
+    private TransactionBuiltins() {}
+
+    public static CommandTable table(Database database) {
+        return CommandTable.builder()
+                .local("ping", arity(0, 1), TransactionBuiltins::ping, UnaryOperator.identity())
+                .local("echo", arity(1), (command, reply) -> reply.bulk(command.bytes(0)), UnaryOperator.identity())
+                .local(
+                        "select",
+                        arity(1),
+                        (command, reply) -> select(database, command, reply),
+                        UnaryOperator.identity())
+                .container("config", "Shows and changes settings of this node.")
+                .local("config|get", atLeast(2), TransactionBuiltins::config, UnaryOperator.identity())
+                .local("config|set", atLeast(3), TransactionBuiltins::config, UnaryOperator.identity())
+                .write("time", arity(0), (context, command, reply) -> time(context.nanos() / 1_000, reply))
+                .write(
+                        "publish",
+                        arity(2),
+                        (context, command, reply) -> context.publish(command.bytes(0), command.bytes(1), reply),
+                        spec -> spec.flags("pubsub"))
+                .write(
+                        "spublish",
+                        arity(2),
+                        (context, command, reply) -> context.publishToShard(command.bytes(0), command.bytes(1), reply),
+                        spec -> spec.flags("pubsub"))
+                .build();
+    }
+
+    private static void ping(Command command, Reply reply) {
+        if (command.count() == 0) {
+            reply.simple("PONG");
+        } else {
+            reply.bulk(command.bytes(0));
+        }
+    }
+
+    /**
+     * Refuses {@code CONFIG}, because most settings belong to one node and a transaction runs on all nodes. The other
+     * commands of the transaction still run, as in Redis.
+     */
+    private static void config(Command command, Reply reply) {
+        String why = "a transaction has no access to a node's settings: send it before MULTI or after EXEC";
+        reply.error("ERR CONFIG " + command.string(0).toUpperCase(Locale.ROOT)
+                + " failed (possibly related to argument '" + command.string(1) + "') - " + why);
+    }
+
+    /** Selects a database until the transaction or script ends. */
+    private static void select(Database database, Command command, Reply reply) {
+        database.select(NumericArguments.database(command, 0));
+        reply.ok();
+    }
+
+    private static void time(long micros, Reply reply) {
+        reply.array(2);
+        reply.text(Long.toString(micros / 1_000_000));
+        reply.text(Long.toString(micros % 1_000_000));
+    }
+}

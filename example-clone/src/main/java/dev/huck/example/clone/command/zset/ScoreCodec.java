@@ -1,0 +1,92 @@
+package dev.huck.example.clone.command.zset;
+
+import dev.huck.example.clone.command.support.LongDouble;
+import dev.huck.raft.api.CommandException;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/** Converts sorted set scores between numbers, text, and eight bytes that sort in numeric order. */
+public final class ScoreCodec {
+    /** The precision and rounding with which C's {@code %.17g} formats numbers. */
+    private static final MathContext DIGITS = new MathContext(17, RoundingMode.HALF_EVEN);
+
+    /** Integers below this limit have at most 15 digits, so they are exact and are printed without an exponent. */
+    private static final double EXACT = 1e15;
+
+    private ScoreCodec() {}
+
+    public static byte[] encode(double score) {
+        long bits = Double.doubleToLongBits(score + 0.0); // Adding 0.0 turns negative zero into zero.
+        return ByteBuffer.allocate(Long.BYTES)
+                .putLong(bits < 0 ? ~bits : bits ^ Long.MIN_VALUE)
+                .array();
+    }
+
+    /** Decodes the score that starts at an offset. */
+    public static double decode(byte[] bytes, int offset) {
+        long ordered = ByteBuffer.wrap(bytes).getLong(offset);
+        return Double.longBitsToDouble(ordered < 0 ? ordered ^ Long.MIN_VALUE : ~ordered);
+    }
+
+    public static String text(double score) {
+        if (Double.isInfinite(score)) {
+            return score > 0 ? "inf" : "-inf";
+        }
+        if (score == (long) score && Math.abs(score) < EXACT) {
+            return Long.toString((long) score);
+        }
+        BigDecimal rounded = new BigDecimal(score).round(DIGITS);
+        int exponent = rounded.precision() - rounded.scale() - 1;
+        BigDecimal digits = rounded.stripTrailingZeros();
+        if (exponent >= -4 && exponent < DIGITS.getPrecision()) {
+            return digits.toPlainString();
+        }
+        String all = digits.unscaledValue().abs().toString();
+        return (score < 0 ? "-" : "")
+                + all.charAt(0)
+                + (all.length() > 1 ? "." + all.substring(1) : "")
+                + (exponent < 0 ? "e-" : "e+")
+                + (Math.abs(exponent) < 10 ? "0" : "")
+                + Math.abs(exponent);
+    }
+
+    /**
+     * Formats a score as {@code ZSCAN} shows it for a small sorted set in Redis, where even large integers have no
+     * exponent.
+     */
+    public static String packedText(double score) {
+        return score == (long) score && Math.abs(score) <= 0x1p62 ? Long.toString((long) score) : text(score);
+    }
+
+    /**
+     * Parses a score as C's {@code strtod} does.
+     *
+     * @throws CommandException if the text is not a valid number
+     */
+    public static double parse(byte[] text) {
+        return parse(text, "ERR value is not a valid float");
+    }
+
+    public static double parse(byte[] text, String error) {
+        if (isShortInteger(text)) {
+            return Integer.parseInt(new String(text, StandardCharsets.US_ASCII));
+        }
+        double score = LongDouble.toDouble(new String(text, StandardCharsets.ISO_8859_1), true);
+        if (Double.isNaN(score)) {
+            throw new CommandException(error);
+        }
+        return score;
+    }
+
+    private static boolean isShortInteger(byte[] text) {
+        for (byte digit : text) {
+            if (digit < '0' || digit > '9') {
+                return false;
+            }
+        }
+        return text.length > 0 && text.length < 10;
+    }
+}

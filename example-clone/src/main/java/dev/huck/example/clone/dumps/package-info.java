@@ -1,2 +1,0 @@
-/** Commands that import or export data in the RDB format of Redis. */
-package dev.huck.example.clone.dumps;

@@ -1,2 +1,0 @@
-/** Geospatial commands, which store locations in sorted sets. */
-package dev.huck.example.clone.geo;

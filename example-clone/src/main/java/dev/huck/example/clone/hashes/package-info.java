@@ -1,2 +1,0 @@
-/** Commands for hashes. */
-package dev.huck.example.clone.hashes;

@@ -1,2 +1,0 @@
-/** Commands for lists. */
-package dev.huck.example.clone.lists;

@@ -1,0 +1,198 @@
+package dev.huck.example.clone.migrate;
+
+import dev.huck.example.clone.migrate.ImportSession.ExistingDataPolicy;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/** The command line of {@code bin/clone import} and {@code bin/clone follow}. */
+public final class MigrationCli {
+    private static final int HUCK_PORT = 7481;
+    private static final int REDIS_PORT = 6379;
+
+    private MigrationCli() {}
+
+    /**
+     * Runs {@code import} or {@code follow}, and exits the process.
+     *
+     * @param arguments {@code import} or {@code follow}, followed by the options that {@code --help} lists
+     */
+    public static void main(String[] arguments) throws InterruptedException {
+        // Logging is disabled because the replication library logs each step of its handshake, including a hash of the
+        // password.
+        System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
+        System.setProperty("slf4j.internal.verbosity", "WARN");
+        String program = arguments[0];
+        try {
+            run(
+                    program,
+                    Arrays.stream(arguments)
+                            .skip(1)
+                            .map(MigrationCli::resolveHiddenArgument)
+                            .toArray(String[]::new));
+            System.exit(0);
+        } catch (ParameterException e) {
+            fail(program, MigrationException.USAGE, e.getMessage() + "; see " + program + " --help");
+        } catch (MigrationException e) {
+            fail(program, e.exitCode, MigrationException.reason(e));
+        }
+    }
+
+    /**
+     * Resolves a placeholder argument. The launcher moves arguments that contain passwords into the environment, where
+     * other users can't see them.
+     */
+    private static String resolveHiddenArgument(String argument) {
+        return argument.matches("HUCK_ARGUMENT_\\d+") ? System.getenv().getOrDefault(argument, argument) : argument;
+    }
+
+    private static void fail(String program, int exitCode, String message) {
+        boolean quotesArguments = exitCode == MigrationException.USAGE;
+        System.err.println("clone " + program + ": "
+                + (quotesArguments ? message.replaceAll("'(\\w+://|--[\\w-]+=)?[^']*:.*@(?!\\])", "'…@") : message));
+        System.exit(exitCode);
+    }
+
+    private static void run(String program, String[] arguments) throws InterruptedException {
+        boolean follows = program.equals("follow");
+        CommandLine line = new CommandLine(follows ? follow() : importing()).setExpandAtFiles(false);
+        ParseResult given = line.parseArgs(arguments);
+        if (given.isUsageHelpRequested()) {
+            line.setUsageHelpWidth(110).usage(System.out);
+            return;
+        }
+        List<String> modes = Stream.of("--replace", "--merge", "--switch", "--finish")
+                .filter(given::hasMatchedOption)
+                .toList();
+        if (modes.size() > 1) {
+            throw new MigrationException(MigrationException.USAGE, String.join(" and ", modes) + " exclude each other");
+        }
+        ProgressPrinter printer = new ProgressPrinter(System.out);
+        TargetCluster cluster = new TargetCluster(nodes(given), printer::print);
+        ExistingDataPolicy existingData = modes.contains("--replace")
+                ? ExistingDataPolicy.REPLACE
+                : modes.contains("--merge") ? ExistingDataPolicy.MERGE : ExistingDataPolicy.REFUSE;
+        String from = given.matchedPositionalValue(0, "");
+        if (!follows) {
+            new RdbFileImporter(Path.of(from), existingData, new ImportSession(cluster), printer).run();
+            return;
+        }
+        SourceRedis source =
+                new SourceRedis(ServerEndpoint.parse(from, REDIS_PORT, secret("FROM"), certificates(given, "--from")));
+        if (modes.contains("--switch")) {
+            new Switchover(source, cluster, printer).run();
+        } else if (modes.contains("--finish")) {
+            new Switchover(source, cluster, printer).finish();
+        } else {
+            new RedisFollower(source, existingData, new ImportSession(cluster), printer).run();
+        }
+    }
+
+    private static List<ServerEndpoint> nodes(ParseResult given) {
+        return Arrays.stream(given.matchedOptionValue("--to", new String[] {"127.0.0.1"}))
+                .map(node -> ServerEndpoint.parse(node, HUCK_PORT, secret("TO"), certificates(given, "--to")))
+                .toList();
+    }
+
+    private static @Nullable String secret(String side) {
+        String password = System.getenv("HUCK_" + side + "_PASSWORD");
+        return password == null || password.isEmpty() ? null : password;
+    }
+
+    private static MigrationTlsFiles certificates(ParseResult given, String side) {
+        return new MigrationTlsFiles(
+                path(given, side + "-ca"), path(given, side + "-cert"), path(given, side + "-key"));
+    }
+
+    private static @Nullable Path path(ParseResult given, String option) {
+        return given.hasMatchedOption(option) ? given.matchedOption(option).getValue() : null;
+    }
+
+    private static CommandSpec importing() {
+        CommandSpec spec = common(
+                "import",
+                "FILE",
+                "a dump of Redis or Valkey, such as dump.rdb",
+                "Copies a dump into a running cluster: all databases, times to live and functions. The whole file is"
+                        + " checked first. While it is copied, the cluster refuses other writes.");
+        flag(spec, "--merge", "add to the cluster's data; keys and libraries of the same names are replaced");
+        return spec;
+    }
+
+    private static CommandSpec follow() {
+        CommandSpec spec = common(
+                "follow",
+                "URL",
+                "redis://[user:password@]host:port; rediss:// for TLS. The password may be in HUCK_FROM_PASSWORD",
+                "Copies a running Redis or Valkey into a running cluster, and keeps the copy up to date. Until the switch,"
+                        + " the cluster refuses other writes. If it is stopped and started again, it resumes where it stopped.");
+        tls(spec, "--from", "the source");
+        flag(
+                spec,
+                "--switch",
+                "while another follow runs: make the source refuse writes, copy its last write, and let the cluster"
+                        + " accept writes");
+        flag(spec, "--finish", "like --switch, but for a source whose writes you have stopped yourself");
+        return spec;
+    }
+
+    private static CommandSpec common(String name, String label, String what, String description) {
+        CommandSpec spec = CommandSpec.create().name("clone " + name);
+        spec.usageMessage()
+                .description(description, "")
+                .abbreviateSynopsis(true)
+                .sortOptions(false)
+                .footer("", "Exit codes: 0 done; 1 failed; 2 wrong arguments; 3 the cluster already has data.");
+        spec.addPositional(PositionalParamSpec.builder()
+                .index("0")
+                .required(true)
+                .type(String.class)
+                .paramLabel(label)
+                .description(what)
+                .build());
+        spec.addOption(OptionSpec.builder("-h", "--help")
+                .usageHelp(true)
+                .description("show this help")
+                .build());
+        spec.addOption(OptionSpec.builder("--to")
+                .type(String[].class)
+                .arity("1")
+                .paramLabel("NODE")
+                .description("a node of the cluster, as host:port or URL; 127.0.0.1:" + HUCK_PORT
+                        + " if not given. The other"
+                        + " nodes are discovered from it. The password may be in HUCK_TO_PASSWORD")
+                .build());
+        tls(spec, "--to", "the cluster");
+        flag(spec, "--replace", "delete all the cluster's keys and functions first");
+        return spec;
+    }
+
+    private static void tls(CommandSpec spec, String side, String whose) {
+        file(spec, side + "-ca", "CA certificates for " + whose + " (PEM); default: Java's trust store");
+        file(spec, side + "-cert", "the client certificate, if " + whose + " requires one");
+        file(spec, side + "-key", "the private key of the client certificate");
+    }
+
+    private static void file(CommandSpec spec, String name, String description) {
+        spec.addOption(OptionSpec.builder(name)
+                .type(Path.class)
+                .paramLabel("FILE")
+                .description(description)
+                .build());
+    }
+
+    private static void flag(CommandSpec spec, String name, String description) {
+        spec.addOption(OptionSpec.builder(name)
+                .type(boolean.class)
+                .description(description)
+                .build());
+    }
+}

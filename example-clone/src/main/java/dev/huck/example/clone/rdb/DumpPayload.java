@@ -1,0 +1,92 @@
+package dev.huck.example.clone.rdb;
+
+import dev.huck.raft.api.CommandException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.function.Consumer;
+
+/**
+ * The reply format of {@code DUMP} and {@code FUNCTION DUMP}: the content, the RDB version (16 bits) and a checksum (64
+ * bits).
+ */
+public final class DumpPayload {
+    private static final int FOOTER = Short.BYTES + Long.BYTES;
+
+    private DumpPayload() {}
+
+    /**
+     * Builds a payload from the content that the callback writes.
+     *
+     * @throws UncheckedIOException if the payload would exceed the maximum string length
+     */
+    public static byte[] of(Consumer<RdbOutput> content) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream() {
+            @Override
+            public synchronized void write(byte[] more, int offset, int length) {
+                if (length > RdbInput.MAX_STRING_BYTES - size()) {
+                    throw new UncheckedIOException(RdbInput.tooLarge(RdbInput.MAX_STRING_BYTES));
+                }
+                super.write(more, offset, length);
+            }
+        };
+        RdbOutput out = new RdbOutput(bytes);
+        content.accept(out);
+        out.littleEndian(RdbOutput.VERSION, Short.BYTES);
+        out.finish();
+        return bytes.toByteArray();
+    }
+
+    /** Whether the payload has a known RDB version and a correct checksum. */
+    public static boolean isIntact(byte[] payload) {
+        if (payload.length < FOOTER) {
+            return false;
+        }
+        ByteBuffer in = ByteBuffer.wrap(payload).order(ByteOrder.LITTLE_ENDIAN);
+        Crc64 checksum = new Crc64();
+        checksum.add(payload, 0, payload.length - Long.BYTES);
+        return RdbFile.isKnown(in.getShort(payload.length - FOOTER) & 0xffff)
+                && in.getLong(payload.length - Long.BYTES) == checksum.sum();
+    }
+
+    /** Returns the length of an intact payload without its footer. */
+    public static int length(byte[] payload) {
+        return payload.length - FOOTER;
+    }
+
+    /**
+     * Returns a reader for the content of an intact payload.
+     *
+     * @param maxBytes the maximum size of the decoded content, in bytes
+     */
+    public static RdbInput content(byte[] payload, long maxBytes) {
+        RdbInput in = new RdbInput(new ByteArrayInputStream(payload, 0, length(payload)));
+        in.limit(maxBytes);
+        return in;
+    }
+
+    /**
+     * Reads the value in an intact payload. If this method throws, the sink may have received a part of the value.
+     *
+     * @param maxBytes the maximum size of the decoded content, in bytes
+     */
+    public static void read(byte[] payload, long maxBytes, RdbValueSink sink) throws IOException {
+        RdbInput in = content(payload, maxBytes);
+        try {
+            new RdbValueReader(in, sink).read(in.readByte());
+        } catch (EOFException e) {
+            throw RdbException.damaged("it is cut off");
+        }
+    }
+
+    /** Throws the error that Redis gives if the payload is corrupt or has an unknown version. */
+    public static void checkIntact(byte[] payload) {
+        if (!isIntact(payload)) {
+            throw new CommandException("ERR DUMP payload version or checksum are wrong");
+        }
+    }
+}

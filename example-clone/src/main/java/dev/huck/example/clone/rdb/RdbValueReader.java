@@ -1,0 +1,163 @@
+package dev.huck.example.clone.rdb;
+
+import dev.huck.example.clone.rdb.LegacyEncodings.Intset;
+import dev.huck.example.clone.rdb.LegacyEncodings.Ziplist;
+import dev.huck.example.clone.rdb.LegacyEncodings.Zipmap;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+
+/** Reads a value in any RDB encoding of Redis 2.6 to 8.8 or of Valkey, and passes it to a sink element by element. */
+final class RdbValueReader {
+    /** A quicklist node is either one large element or a listpack. */
+    private static final int PLAIN_NODE = 1;
+
+    private static final int PACKED_NODE = 2;
+
+    private static final Pattern DECIMAL = Pattern.compile("[-+]?+(\\d++\\.?+\\d*+|\\.\\d++)([eE][-+]?+\\d++)?+");
+    private static final String MODULE_LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+
+    private final RdbInput in;
+    private final RdbValueSink sink;
+
+    /** Reads one element or one pair of a collection. */
+    private interface ElementReader {
+        void read() throws IOException;
+    }
+
+    RdbValueReader(RdbInput in, RdbValueSink sink) {
+        this.in = in;
+        this.sink = sink;
+    }
+
+    void read(int type) throws IOException {
+        switch (type) {
+            case RdbType.STRING -> sink.string(string());
+            case RdbType.LIST -> repeat(() -> sink.element(string()));
+            case RdbType.LIST_ZIPLIST -> list(new Ziplist(in.string()));
+            case RdbType.LIST_OF_ZIPLISTS -> repeat(() -> list(new Ziplist(in.string())));
+            case RdbType.LIST_OF_LISTPACKS -> repeat(this::node);
+            case RdbType.SET -> repeat(() -> sink.member(string()));
+            case RdbType.SET_INTSET -> set(new Intset(in.string()));
+            case RdbType.SET_LISTPACK -> set(new Listpack(in.string()));
+            case RdbType.HASH -> repeat(() -> sink.field(string(), string()));
+            case RdbType.HASH_ZIPMAP -> hash(new Zipmap(in.string()));
+            case RdbType.HASH_ZIPLIST -> hash(new Ziplist(in.string()));
+            case RdbType.HASH_LISTPACK -> hash(new Listpack(in.string()));
+            case RdbType.ZSET -> repeat(() -> sink.scored(string(), binaryScore()));
+            case RdbType.ZSET_WITH_TEXT -> repeat(() -> sink.scored(string(), textScore()));
+            case RdbType.ZSET_ZIPLIST -> sortedSet(new Ziplist(in.string()));
+            case RdbType.ZSET_LISTPACK -> sortedSet(new Listpack(in.string()));
+            case RdbType.STREAM_OF_5_0,
+                    RdbType.STREAM,
+                    RdbType.STREAM_OF_7_2,
+                    RdbType.STREAM_OF_8_6,
+                    RdbType.STREAM_OF_8_8 -> sink.stream(new RdbStreamReader(in, type).read());
+            case RdbType.OLD_MODULE, RdbType.MODULE -> throw module(in);
+            case RdbType.ARRAY ->
+                throw RdbException.unsupported("an array: delete the key at the source, or store it as a list");
+            default ->
+                throw type >= RdbType.FIRST_EXPIRING_HASH && type <= RdbType.LAST_EXPIRING_HASH
+                        ? RdbException.unsupported("a hash whose fields expire: send HPERSIST for them to the source")
+                        : RdbException.damaged("a value of the unknown type " + type);
+        }
+    }
+
+    /**
+     * Returns the error for unsupported module data, naming the module type. The type ID consists of nine six-bit
+     * letters and a ten-bit version.
+     */
+    static RdbException module(RdbInput in) throws IOException {
+        long id = in.number();
+        StringBuilder name = new StringBuilder();
+        for (int shift = Long.SIZE - 6; shift >= 10; shift -= 6) {
+            name.append(MODULE_LETTERS.charAt((int) (id >>> shift) & 0x3f));
+        }
+        return RdbException.unsupported("data of the module type " + name);
+    }
+
+    private byte[] string() throws IOException {
+        return in.counted(in.string());
+    }
+
+    private byte[] next(PackedElementReader packed) throws RdbException {
+        return in.counted(packed.next());
+    }
+
+    private void repeat(ElementReader step) throws IOException {
+        for (long left = in.count(); left > 0; left--) {
+            step.read();
+        }
+    }
+
+    private void node() throws IOException {
+        long form = in.number();
+        if (form == PLAIN_NODE) {
+            sink.element(string());
+        } else if (form == PACKED_NODE) {
+            list(new Listpack(in.string()));
+        } else {
+            throw RdbException.damaged("a part of a list of an unknown form");
+        }
+    }
+
+    private void list(PackedElementReader packed) throws IOException {
+        while (packed.hasNext()) {
+            sink.element(next(packed));
+        }
+    }
+
+    private void set(PackedElementReader packed) throws IOException {
+        while (packed.hasNext()) {
+            sink.member(next(packed));
+        }
+    }
+
+    private void hash(PackedElementReader packed) throws IOException {
+        while (packed.hasNext()) {
+            sink.field(next(packed), next(packed));
+        }
+    }
+
+    private void sortedSet(PackedElementReader packed) throws IOException {
+        while (packed.hasNext()) {
+            sink.scored(next(packed), score(next(packed)));
+        }
+    }
+
+    private double binaryScore() throws IOException {
+        double score = Double.longBitsToDouble(in.littleEndian(Long.BYTES));
+        if (Double.isNaN(score)) {
+            throw noScore();
+        }
+        return score;
+    }
+
+    /**
+     * Reads a score stored as text. The lengths 253, 254 and 255 stand for NaN, positive infinity and negative
+     * infinity.
+     */
+    private double textScore() throws IOException {
+        int length = in.readByte();
+        return switch (length) {
+            case 253 -> throw noScore();
+            case 254 -> Double.POSITIVE_INFINITY;
+            case 255 -> Double.NEGATIVE_INFINITY;
+            default -> score(in.bytes(length));
+        };
+    }
+
+    private static double score(byte[] digits) throws RdbException {
+        String text = new String(digits, StandardCharsets.US_ASCII);
+        if (text.equals("inf") || text.equals("-inf")) {
+            return text.equals("inf") ? Double.POSITIVE_INFINITY : Double.NEGATIVE_INFINITY;
+        } else if (!DECIMAL.matcher(text).matches()) {
+            throw noScore();
+        }
+        return Double.parseDouble(text);
+    }
+
+    private static RdbException noScore() {
+        return RdbException.damaged("a score that is not a number");
+    }
+}

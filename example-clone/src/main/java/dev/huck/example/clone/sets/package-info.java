@@ -1,2 +1,0 @@
-/** Commands for sets. */
-package dev.huck.example.clone.sets;

@@ -1,2 +1,0 @@
-/** The sorted set data type and its commands. */
-package dev.huck.example.clone.sorted;

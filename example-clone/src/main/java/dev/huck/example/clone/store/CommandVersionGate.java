@@ -1,0 +1,122 @@
+package dev.huck.example.clone.store;
+
+import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.WriteHandler;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Supports rolling upgrades: a write command that the first release lacks takes effect only when every member supports
+ * it. A new command needs no code for this check, as long as {@link #VERSION_1_WRITES} lists the writes of that release.
+ *
+ * <p>Until all members are upgraded, such a command is refused before it is proposed. If the client's node has just
+ * started and does not know the cluster's command version, the command is logged and fails with exactly the error of
+ * the first release, because nodes compare their results.
+ */
+public final class CommandVersionGate {
+    /** The command version that enables all commands except scripts. The first release has version 1. */
+    public static final int CURRENT_VERSION = 2;
+    /** The command version that enables scripts. A node without a script engine does not support this version. */
+    public static final int SCRIPTS_VERSION = 3;
+    /** The write commands of the first release, in which {@code SET} had no options. */
+    private static final Set<String> VERSION_1_WRITES = Set.of(
+            "append",
+            "decr",
+            "decrby",
+            "del",
+            "flushall",
+            "flushdb",
+            "getdel",
+            "getset",
+            "incr",
+            "incrby",
+            "mset",
+            "set",
+            "setnx");
+
+    private volatile boolean isUpgraded;
+
+    /** Dispatches a command from a table, both when the command is routed and when it is applied. */
+    public void dispatch(CommandTable commands, Applier applier, Command command) {
+        CommandSpec spec = isUpgraded ? null : specOfNewWrite(commands, command);
+        if (spec == null) {
+            commands.dispatch(applier, command);
+            return;
+        }
+        spec.accept(command);
+        rejectIfOldMembers(applier.caller());
+        WriteHandler handler = (context, same, reply) -> {
+            if (!isUpgraded(context)) {
+                throw same.name().equals("set") ? CommandException.syntax() : CommandException.unknown(same);
+            }
+            commands.run(context, same, reply);
+        };
+        if (spec.flags().contains("blocking")) {
+            applier.writeOrWait(handler, command);
+        } else {
+            applier.write(handler, command);
+        }
+    }
+
+    /** Refuses a command that the first release lacks, if a member is known to run that release. */
+    public void rejectIfOldMembers(Caller caller) {
+        int inUse = caller.version();
+        if (inUse != 0 && inUse < CURRENT_VERSION) {
+            throw oldMembersError();
+        }
+    }
+
+    private static CommandException oldMembersError() {
+        return new CommandException("ERR not done: some nodes of this cluster are older and lack this command, or an"
+                + " option of it; update them, then try again");
+    }
+
+    /**
+     * Refuses a script before it is proposed, unless every member can run scripts.
+     *
+     * @param inUse the cluster's command version; 0 if not known yet
+     */
+    public static void checkScriptBeforeProposal(int inUse, Command command) {
+        if (inUse == 1) {
+            throw oldMembersError();
+        } else if (inUse != 0) {
+            requireScripts(inUse, command);
+        }
+    }
+
+    /** Returns the specification of a write command that the first release lacks, or null for any other command. */
+    private static @Nullable CommandSpec specOfNewWrite(CommandTable commands, Command command) {
+        if (VERSION_1_WRITES.contains(command.name()) && !(command.name().equals("set") && command.count() > 2)) {
+            return null;
+        }
+        CommandSpec spec = commands.spec(command);
+        return spec != null && spec.flags().contains("write") ? spec : null;
+    }
+
+    /** Refuses a script while it is applied, unless every member can run scripts. */
+    public static void requireScripts(int inUse, Command command) {
+        if (inUse == 1) {
+            throw CommandException.unknown(command); // Nodes of the first release give the same error.
+        } else if (inUse < SCRIPTS_VERSION) {
+            throw new CommandException(
+                    "ERR not done: some nodes of this cluster can't run scripts; their logs say why");
+        }
+    }
+
+    /** Whether every member supports {@link #CURRENT_VERSION}. */
+    public boolean isUpgraded(WriteContext context) {
+        if (context.version() >= CURRENT_VERSION) {
+            if (!isUpgraded) {
+                isUpgraded = true;
+            }
+            return true;
+        }
+        return false;
+    }
+}

@@ -1,0 +1,518 @@
+package dev.huck.example.clone.store;
+
+import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.raft.api.ReadContext;
+import dev.huck.raft.api.WriteContext;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives commands access to the keys and values of the selected database, which is database 0 between commands. All
+ * access goes through this class because it hides expired keys, which {@link #tick} removes only later.
+ */
+public final class Database {
+    /** The number of databases, equal to the default of Redis. */
+    public static final int COUNT = 16;
+    /**
+     * The maximum number of expired keys that one tick removes from a database. Client commands run between ticks, so
+     * this limit bounds their delay.
+     */
+    public static final int EXPIRY_BATCH_SIZE = 500;
+
+    private static final int RANDOM_TRIES = 10;
+
+    /** The databases by number. An element is null if that database was never selected. */
+    private final @Nullable DatabaseContents[] all = new DatabaseContents[COUNT];
+
+    private final WatchVersions watchVersions = new WatchVersions();
+    private final AccessTracker accessTracker = new AccessTracker();
+    private final KeyspaceNotifier notifications = new KeyspaceNotifier(this);
+    private final MemoryGuard memoryGuard = new MemoryGuard(() -> settings().heapSize(), this::estimatedBytes);
+    private final CommandVersionGate versionGate;
+    /** Any thread may read the settings. */
+    private volatile ReplicatedSettings settings = ReplicatedSettings.DEFAULT;
+
+    private int selected;
+    private DatabaseContents current = open(0);
+    private long expired;
+
+    public Database(CommandVersionGate versionGate) {
+        this.versionGate = versionGate;
+    }
+
+    /** Returns the number of the selected database, on which the other methods operate. */
+    public int selected() {
+        return selected;
+    }
+
+    /** Selects a database. The caller must select the previous database again when it is done. */
+    public void select(int number) {
+        selected = number;
+        current = open(number);
+    }
+
+    /** Returns the contents of a database, or null if the database has never been used. */
+    @Nullable
+    public DatabaseContents contents(int number) {
+        return all[number];
+    }
+
+    public DatabaseContents open(int number) {
+        DatabaseContents contents = all[number];
+        if (contents == null) {
+            contents = new DatabaseContents(memoryGuard);
+            all[number] = contents;
+        }
+        return contents;
+    }
+
+    /**
+     * Returns the string value of a key.
+     *
+     * @return the bytes of the string, which the caller must not modify; null if the key does not exist
+     */
+    public byte @Nullable [] string(ReadContext context, byte[] key) {
+        StoredValue value = find(context, key);
+        return value == null ? null : value.content(StoredValue.DataType.STRING);
+    }
+
+    /**
+     * Returns the value of a key and records an access to the key.
+     *
+     * @return the value; null if the key does not exist
+     */
+    @Nullable
+    public StoredValue find(ReadContext context, byte[] key) {
+        StoredValue value = peek(context, key);
+        if (value != null) {
+            recordAccess(context, key);
+        }
+        return value;
+    }
+
+    /** Like {@link #find}, but does not record an access for LRU or LFU eviction. */
+    @Nullable
+    public StoredValue peek(ReadContext context, byte[] key) {
+        StoredValue value = current.get(key);
+        return value == null || ExpiryIndex.isExpired(context, value.deadline()) ? null : value;
+    }
+
+    private void recordAccess(ReadContext context, byte[] key) {
+        if (settings.policy().tracksAccess) {
+            accessTracker.recordAccess(context, selected, current.accessStats, key);
+        }
+    }
+
+    public boolean exists(ReadContext context, byte[] key) {
+        byte[] stored = current.keys.get(key);
+        return stored != null
+                && !(current.keys.isMarked() && ExpiryIndex.isExpired(context, StoredValue.deadline(stored)));
+    }
+
+    /** A callback that receives keys in ascending order. */
+    @FunctionalInterface
+    public interface KeyVisitor {
+        /** Receives one key, and returns whether the iteration should continue. */
+        boolean key(byte[] key, StoredValue.DataType kind);
+    }
+
+    /** Visits all unexpired keys in order, starting at {@code from}. The visitor must not modify the database. */
+    public void visit(ReadContext context, byte[] from, KeyVisitor visitor) {
+        current.keys.visit(from, (key, marked, bytes, offset, length) -> {
+            if (!marked) {
+                return visitor.key(key, StoredValue.DataType.STRING);
+            }
+            boolean isExpired = ExpiryIndex.isExpired(context, StoredValue.deadline(bytes, offset));
+            return isExpired || visitor.key(key, StoredValue.kind(bytes[offset]));
+        });
+    }
+
+    /** Returns a random key, or null if the database is empty. In a write command every node picks the same key. */
+    public byte @Nullable [] randomKey(ReadContext context) {
+        RandomGenerator random = random(context);
+        for (int tries = 0; tries < RANDOM_TRIES && current.keys.size() > 0; tries++) {
+            byte[] key = current.keys.nth(random.nextLong(current.keys.size()));
+            if (exists(context, key)) {
+                return key;
+            }
+        }
+        List<byte[]> found = new ArrayList<>(); // Most keys seem to have expired, so return the first key that has not.
+        visit(context, new byte[0], (key, kind) -> !found.add(key));
+        return found.isEmpty() ? null : found.get(0);
+    }
+
+    /** Returns the random generator for a command. In a write command it yields the same numbers on every node. */
+    public static RandomGenerator random(ReadContext context) {
+        return context instanceof WriteContext write ? write.random() : ThreadLocalRandom.current();
+    }
+
+    /** Sets a key to a string without a TTL, replacing any previous value. */
+    public void set(WriteContext context, byte[] key, byte[] string) {
+        beforeChange(context, key);
+        signalStreamRemoval(context, key);
+        current.keys.put(key, string);
+    }
+
+    /**
+     * Sets the value of a key, replacing any previous value. If the new value has already expired, the key is deleted.
+     */
+    public void set(WriteContext context, byte[] key, StoredValue value) {
+        beforeChange(context, key);
+        signalStreamRemoval(context, key);
+        if (ExpiryIndex.isExpired(context, value.deadline())) {
+            current.discard(key);
+            if (value.hasCollection()) {
+                current.elements
+                        .collection(value.collection())
+                        .clear(); // The elements of the new value may not have belonged to the key yet.
+            }
+        } else {
+            current.put(key, value);
+        }
+    }
+
+    /**
+     * Removes a key.
+     *
+     * @return false if the key did not exist
+     */
+    public boolean remove(WriteContext context, byte[] key) {
+        if (!exists(context, key)) {
+            return false;
+        }
+        beforeChange(context, key);
+        signalStreamRemoval(context, key);
+        current.discard(key);
+        return true;
+    }
+
+    /** Evicts a key to free memory. */
+    public void evict(WriteContext context, byte[] key) {
+        if (!expire(context, key)) {
+            recordChange(context, selected, key);
+            signalStreamRemoval(context, key);
+            current.discard(key);
+            notifications.send(context, 'e', "evicted", key);
+        }
+    }
+
+    /** Moves a value to another key, replacing any value of that key. */
+    public void move(WriteContext context, byte[] from, byte[] to, StoredValue value) {
+        beforeChange(context, from);
+        signalStreamRemoval(context, from);
+        current.detach(from, value);
+        set(context, to, value);
+    }
+
+    /**
+     * Copies a value, with its collection elements, into the selected database.
+     *
+     * @param from the number of the database that holds the value
+     */
+    public StoredValue copy(int from, StoredValue value) {
+        return value.collection() == StoredValue.NO_COLLECTION
+                ? value
+                : value.withCollection(open(from).elements.copy(value.collection(), current.elements));
+    }
+
+    /** Returns the store of collection elements of the selected database. */
+    public CollectionStore elements() {
+        return current.elements;
+    }
+
+    /** Returns the fields of a key, which must hold the given type, or an empty map if the key does not exist. */
+    public FieldMap fields(ReadContext context, byte[] key, StoredValue.DataType kind) {
+        return fields(find(context, key), kind);
+    }
+
+    /**
+     * Returns the fields of a value, which must have the given type, or an empty map for null. After changing the map,
+     * pass it to {@link #store}.
+     */
+    public FieldMap fields(@Nullable StoredValue value, StoredValue.DataType kind) {
+        return value == null ? FieldMap.create(current.elements) : FieldMap.of(current.elements, value.content(kind));
+    }
+
+    /**
+     * Stores a field map that a command has changed. If the map is empty, the key is deleted.
+     *
+     * @param old the value that {@link #find} returned; null if the key did not exist
+     */
+    public void store(
+            WriteContext context, byte[] key, @Nullable StoredValue old, StoredValue.DataType kind, FieldMap fields) {
+        if (fields.size() > 0) {
+            store(context, key, old, kind, fields.content());
+        } else if (old != null) {
+            remove(context, key);
+        }
+    }
+
+    /** Replaces any value of a key with a new field map. If the map is empty, the key is deleted. */
+    public void replace(WriteContext context, byte[] key, StoredValue.DataType kind, FieldMap fields) {
+        if (fields.size() > 0) {
+            set(context, key, new StoredValue(kind, ExpiryIndex.NONE, fields.content()));
+        } else {
+            remove(context, key);
+        }
+    }
+
+    /**
+     * Stores the content of a collection that a command has changed.
+     *
+     * @param old the value that {@link #find} returned; null if the key did not exist
+     */
+    public void store(
+            WriteContext context, byte[] key, @Nullable StoredValue old, StoredValue.DataType kind, byte[] content) {
+        if (old == null) {
+            set(context, key, new StoredValue(kind, ExpiryIndex.NONE, content));
+            return;
+        }
+        beforeChange(context, key);
+        current.update(key, old, content);
+    }
+
+    /**
+     * Opens a stored value as a list.
+     *
+     * @return a list that is valid during this command; after a change, pass its {@link ListValue#content} to
+     *     {@link #store}
+     */
+    public ListValue list(StoredValue value) {
+        return new ListValue(current.elements, ListHeader.of(value.content(StoredValue.DataType.LIST)));
+    }
+
+    public ListValue newList() {
+        return ListValue.create(current.elements);
+    }
+
+    /** Returns the publisher of keyspace notifications. */
+    public KeyspaceNotifier notifications() {
+        return notifications;
+    }
+
+    private void beforeChange(WriteContext context, byte[] key) {
+        recordChange(context, selected, key);
+        recordAccess(context, key);
+        if (notifications.isEnabled()) {
+            if (ExpiryIndex.isExpired(context, current.deadline(key))) {
+                notifications.send(
+                        context, 'x', "expired", key); // The expired key is overwritten before a tick has removed it.
+            }
+            notifications.beforeChange(context, key);
+        }
+    }
+
+    /** Wakes the consumers that are blocked on a stream whose key is about to be deleted or overwritten. */
+    private void signalStreamRemoval(WriteContext context, byte[] key) {
+        if (current.hasStream(key)) {
+            ReadyKeys.signal(context, selected, StoredValue.DataType.STREAM, key);
+        }
+    }
+
+    private void recordChange(WriteContext context, int database, byte[] key) {
+        if (versionGate.isUpgraded(context)) {
+            watchVersions.recordChange(context, database, key);
+        }
+    }
+
+    /** Whether a key has changed or expired after the given time. False positives are possible. */
+    public boolean isChangedAfter(long nanos, ReadContext context, int database, byte[] key) {
+        long deadline = open(database).deadline(key);
+        boolean isExpired = ExpiryIndex.isExpired(context, deadline);
+        return watchVersions.isChangedAfter(nanos, database, key)
+                || (isExpired && ExpiryIndex.expiryNanos(deadline) > nanos);
+    }
+
+    /** Returns the time of the most recent change of any key. Thread-safe. */
+    public long lastChange() {
+        return watchVersions.newest();
+    }
+
+    /** Returns the number of key changes since this node started or restored a snapshot. */
+    public long countChanges() {
+        return watchVersions.count();
+    }
+
+    /** Returns the number of expired keys that were removed since this node started or restored a snapshot. */
+    public long countExpired() {
+        return expired;
+    }
+
+    /** Removes all keys of a database. */
+    public void clear(WriteContext context, int database) {
+        DatabaseContents contents = all[database];
+        if (contents != null) {
+            recordChangeOfAllKeys(context, contents, database);
+            contents.clear();
+        }
+        ReadyKeys.signalDatabaseReplaced(context, database);
+    }
+
+    /** Exchanges the contents of two databases. */
+    public void swap(WriteContext context, int first, int second) {
+        DatabaseContents one = open(first);
+        DatabaseContents other = open(second);
+        for (int database : new int[] {first, second}) {
+            recordChangeOfAllKeys(context, one, database);
+            recordChangeOfAllKeys(context, other, database);
+        }
+        all[first] = other;
+        all[second] = one;
+        select(selected);
+    }
+
+    /** Records a change, for {@code WATCH}, of all keys that enter or leave a database in a flush or swap. */
+    private void recordChangeOfAllKeys(WriteContext context, DatabaseContents contents, int database) {
+        if (contents.keys.size() > WatchVersions.BUCKETS && versionGate.isUpgraded(context)) {
+            watchVersions.recordChangeOfAllKeys(context);
+            return;
+        }
+        contents.keys.visit(new byte[0], (key, marked, bytes, offset, length) -> {
+            long deadline = marked ? StoredValue.deadline(bytes, offset) : ExpiryIndex.NONE;
+            if (ExpiryIndex.isExpired(context, deadline)) {
+                watchVersions.recordExpiry(ExpiryIndex.expiryNanos(deadline), database, key);
+            } else {
+                recordChange(context, database, key);
+            }
+            return true;
+        });
+    }
+
+    /** Removes a batch of expired keys from each database. */
+    public void tick(WriteContext context) {
+        for (int number = 0; number < COUNT; number++) {
+            if (all[number] != null) {
+                select(number);
+                current.keys.flushWrites();
+                current.deadlines.expiredKeys(context, EXPIRY_BATCH_SIZE).forEach(key -> expire(context, key));
+            }
+        }
+        select(0);
+    }
+
+    /** Removes a key if it has expired, and returns whether the key was removed. */
+    private boolean expire(WriteContext context, byte[] key) {
+        long deadline = current.deadline(key);
+        if (!ExpiryIndex.isExpired(context, deadline)) {
+            return false;
+        }
+        watchVersions.recordExpiry(ExpiryIndex.expiryNanos(deadline), selected, key);
+        signalStreamRemoval(context, key);
+        current.discard(key);
+        notifications.send(context, 'x', "expired", key);
+        expired++;
+        return true;
+    }
+
+    /**
+     * Returns the time, in nanoseconds, at which the next key expires and {@link #tick} has work. The result is the
+     * same on every node.
+     */
+    public long nextTick() {
+        long next = Long.MAX_VALUE;
+        for (DatabaseContents contents : all) {
+            // Checking the size first avoids flushing the buffered writes of a database that has no keys with a TTL.
+            if (contents != null && contents.deadlines.size() > 0 && contents.countKeysWithDeadline() > 0) {
+                next = Math.min(next, contents.deadlines.next());
+            }
+        }
+        return next;
+    }
+
+    /** Returns the number of keys, including expired keys that have not been removed yet. */
+    public long size() {
+        return current.keys.size();
+    }
+
+    /** Estimates the memory usage of all databases in bytes. The result is the same on every node. */
+    public long estimatedBytes() {
+        long sum = 0;
+        for (DatabaseContents contents : all) {
+            sum += contents == null ? 0 : contents.estimatedBytes();
+        }
+        return sum;
+    }
+
+    /** Estimates the memory usage, in bytes, of one value of the selected database. */
+    public long estimatedBytes(StoredValue value) {
+        long[] bytes = {(long) CopyOnWriteBTree.ENTRY_OVERHEAD_BYTES + value.content().length};
+        if (value.hasCollection()) {
+            current.elements.collection(value.collection()).visit(new byte[0], (place, marked, all, from, length) -> {
+                bytes[0] += (long) CopyOnWriteBTree.ENTRY_OVERHEAD_BYTES + place.length + length;
+                return true;
+            });
+        }
+        return bytes[0];
+    }
+
+    public MemoryGuard memoryGuard() {
+        return memoryGuard;
+    }
+
+    /** Returns the replicated settings. Thread-safe. */
+    public ReplicatedSettings settings() {
+        return settings;
+    }
+
+    public void configure(WriteContext context, ReplicatedSettings next) {
+        if (next.policy().tracksAccess != settings.policy().tracksAccess) {
+            accessTracker.since(ExpiryIndex.now(context));
+            Arrays.stream(all).filter(Objects::nonNull).forEach(contents -> contents.accessStats.clear());
+        }
+        settings = next;
+    }
+
+    public AccessTracker accessTracker() {
+        return accessTracker;
+    }
+
+    /**
+     * Returns the last access time and access frequency of an existing key, or null unless the eviction policy is LRU
+     * or LFU.
+     */
+    public AccessStats.@Nullable AccessRecord accessOf(byte[] key) {
+        return settings.policy().tracksAccess ? accessTracker.of(current.accessStats, key) : null;
+    }
+
+    /**
+     * A point-in-time view of all databases. The caller must release the view.
+     *
+     * @param databases database 0 and all other non-empty databases, by number
+     * @param trackedSince the time at which access tracking started; see {@link AccessTracker#since}
+     */
+    public record CapturedDatabases(
+            SortedMap<Integer, DatabaseContents.CapturedContents> databases,
+            long[] watchVersions,
+            ReplicatedSettings settings,
+            long trackedSince) {
+        public void release() {
+            databases.values().forEach(DatabaseContents.CapturedContents::release);
+        }
+    }
+
+    /** Captures the data in constant time. */
+    public CapturedDatabases capture() {
+        SortedMap<Integer, DatabaseContents.CapturedContents> databases = new TreeMap<>();
+        for (int number = 0; number < COUNT; number++) {
+            DatabaseContents contents = all[number];
+            if (contents != null && (number == 0 || contents.keys.size() > 0)) {
+                databases.put(number, contents.capture());
+            }
+        }
+        return new CapturedDatabases(databases, watchVersions.capture(), settings, accessTracker.since());
+    }
+
+    /** Restores the state that a snapshot contains in addition to the keys. */
+    void restore(long[] captured, ReplicatedSettings restored, long trackedSince) {
+        watchVersions.restore(captured);
+        settings = restored;
+        accessTracker.since(trackedSince);
+    }
+}

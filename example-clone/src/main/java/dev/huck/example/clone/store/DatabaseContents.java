@@ -1,0 +1,147 @@
+package dev.huck.example.clone.store;
+
+import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import java.util.Arrays;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data of one numbered database. This class keeps the expiry index, the collection elements and the access
+ * statistics consistent with the keys, but does not check whether a key has expired.
+ */
+public final class DatabaseContents {
+    private static final int HASH_BITS = 16;
+
+    public final CopyOnWriteBTree keys = new CopyOnWriteBTree(this::release);
+    public final ExpiryIndex deadlines = new ExpiryIndex();
+    final CollectionStore elements;
+    public final AccessStats accessStats = new AccessStats();
+    /**
+     * A filter with the hashes of all keys that have held a stream. Without the filter, every {@code SET} would need an
+     * extra lookup.
+     */
+    private final BitSet streams = new BitSet();
+
+    DatabaseContents(MemoryGuard memoryGuard) {
+        elements = new CollectionStore(memoryGuard);
+    }
+
+    /** Returns the value of a key, even if the key has expired, or null if there is no value. */
+    @Nullable
+    StoredValue get(byte[] key) {
+        byte[] stored = keys.get(key);
+        if (stored == null) {
+            return null;
+        }
+        return keys.isMarked() ? StoredValue.decode(stored) : StoredValue.plain(stored);
+    }
+
+    /** Returns the expiry time of a key, or {@link ExpiryIndex#NONE} if the key has no TTL or does not exist. */
+    long deadline(byte[] key) {
+        byte[] stored = keys.get(key);
+        return stored != null && keys.isMarked() ? StoredValue.deadline(stored) : ExpiryIndex.NONE;
+    }
+
+    /** Whether a key holds a stream, even if the key has expired. */
+    boolean hasStream(byte[] key) {
+        StoredValue value = !streams.isEmpty() && streams.get((int) KeyHash.of(key, HASH_BITS)) ? get(key) : null;
+        return value != null && value.kind() == StoredValue.DataType.STREAM;
+    }
+
+    /** Sets the value of a key, replacing any previous value. */
+    void put(byte[] key, StoredValue value) {
+        if (value.isPlain()) {
+            keys.put(key, value.content());
+            return;
+        }
+        byte[] old = keys.get(key);
+        long before = ExpiryIndex.NONE;
+        if (old != null && keys.isMarked()) {
+            before = StoredValue.deadline(old);
+            dropElements(StoredValue.decode(old), value);
+        }
+        if (value.kind() == StoredValue.DataType.STREAM) {
+            streams.set((int) KeyHash.of(key, HASH_BITS));
+        }
+        deadlines.move(key, before, value.deadline());
+        keys.putMarked(key, value.encode());
+    }
+
+    /** Changes the content of a collection and keeps its expiry time. */
+    void update(byte[] key, StoredValue old, byte[] content) {
+        if (!Arrays.equals(
+                old.content(),
+                content)) { // If the content is equal, only entries in the collection store have changed.
+            keys.putMarked(key, old.withContent(content).encode());
+        }
+    }
+
+    /** Removes a key together with its expiry time, elements and access statistics. */
+    void discard(byte[] key) {
+        byte[] old = keys.remove(key);
+        if (old != null && keys.isMarked()) {
+            release(key, old);
+        }
+        accessStats.remove(key);
+    }
+
+    /** Removes a key but keeps its collection elements, which another key is about to take over. */
+    void detach(byte[] key, StoredValue value) {
+        deadlines.move(key, value.deadline(), ExpiryIndex.NONE);
+        keys.remove(key);
+        accessStats.remove(key);
+    }
+
+    /** Removes the expiry time and the elements of a marked value that has left the tree. */
+    private void release(byte[] key, byte[] stored) {
+        deadlines.move(key, StoredValue.deadline(stored), ExpiryIndex.NONE);
+        dropElements(StoredValue.decode(stored), null);
+    }
+
+    /** Removes the elements of the old value's collection, unless the new value uses the same collection. */
+    private void dropElements(StoredValue old, @Nullable StoredValue next) {
+        long collection = old.collection();
+        if (collection != StoredValue.NO_COLLECTION && (next == null || next.collection() != collection)) {
+            elements.collection(collection).clear();
+        }
+    }
+
+    void clear() {
+        keys.clear();
+        deadlines.clear();
+        elements.clear();
+        accessStats.clear();
+        streams.clear();
+    }
+
+    /** Returns the number of keys that have a TTL. */
+    public long countKeysWithDeadline() {
+        keys.flushWrites(); // A buffered write to the key tree may remove a TTL.
+        return deadlines.size();
+    }
+
+    /** Estimates the memory usage of this database in bytes. The result is the same on every node. */
+    long estimatedBytes() {
+        // The key tree is measured first, because applying its buffered writes may free entries in the other trees.
+        return keys.estimatedBytes()
+                + deadlines.estimatedBytes()
+                + elements.estimatedBytes()
+                + accessStats.estimatedBytes();
+    }
+
+    /** A point-in-time view of one database. The caller must release the view. */
+    public record CapturedContents(
+            CopyOnWriteBTree.CapturedView keys,
+            CopyOnWriteBTree.CapturedView elements,
+            CopyOnWriteBTree.CapturedView accessStats) {
+        void release() {
+            keys.release();
+            elements.release();
+            accessStats.release();
+        }
+    }
+
+    CapturedContents capture() {
+        return new CapturedContents(keys.capture(), elements.capture(), accessStats.capture());
+    }
+}

@@ -1,0 +1,122 @@
+package dev.huck.example.clone.store;
+
+import dev.huck.example.clone.btree.CopyOnWriteBTree;
+import dev.huck.raft.api.ReadContext;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * An index of the keys that have a TTL, ordered by deadline. A deadline is the last millisecond in which a key exists,
+ * as a Unix time on the replicated clock.
+ */
+public final class ExpiryIndex {
+    /** The deadline value of a key that never expires. */
+    public static final long NONE = -1;
+
+    private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final byte[] NOTHING = {};
+
+    /** Each tree key is a deadline followed by a database key. The tree values are empty. */
+    private final CopyOnWriteBTree order = new CopyOnWriteBTree();
+    /** The earliest deadline, valid only while {@code isEarliestKnown} is true. */
+    private long earliest = Long.MAX_VALUE;
+
+    private boolean isEarliestKnown = true;
+
+    /** Returns the current time in milliseconds, on the clock that expiry uses. */
+    public static long now(ReadContext context) {
+        return context.clock() / NANOS_PER_MILLI;
+    }
+
+    /** Returns the first nanosecond at which a key with this deadline has expired. */
+    static long expiryNanos(long deadline) {
+        return deadline >= Long.MAX_VALUE / NANOS_PER_MILLI ? Long.MAX_VALUE : (deadline + 1) * NANOS_PER_MILLI;
+    }
+
+    /** Whether a key with this deadline has expired. */
+    static boolean isExpired(ReadContext context, long deadline) {
+        return deadline != NONE && context.isPast(expiryNanos(deadline));
+    }
+
+    /**
+     * Whether a key that is given this deadline is deleted immediately. Redis does not keep a key whose new deadline is
+     * the current millisecond.
+     */
+    public static boolean expiresImmediately(ReadContext context, long deadline) {
+        return deadline <= 0 || isExpired(context, deadline - 1);
+    }
+
+    long size() {
+        return order.size();
+    }
+
+    long estimatedBytes() {
+        return order.estimatedBytes();
+    }
+
+    /** Returns the key at a zero-based position in deadline order. */
+    public byte[] nth(long rank) {
+        byte[] entry = order.nth(rank);
+        return Arrays.copyOfRange(entry, Long.BYTES, entry.length);
+    }
+
+    /** Updates the index when the deadline of a key is set, changed or removed. */
+    void move(byte[] key, long from, long to) {
+        if (from == to) {
+            return;
+        }
+        if (from != NONE) {
+            order.remove(entry(from, key));
+            isEarliestKnown &= from != earliest;
+        }
+        if (to != NONE) {
+            order.put(entry(to, key), NOTHING);
+            earliest = Math.min(earliest, to);
+        }
+    }
+
+    void clear() {
+        order.clear();
+        earliest = Long.MAX_VALUE;
+        isEarliestKnown = true;
+    }
+
+    /** Returns the time at which the next key expires, in nanoseconds. */
+    public long next() {
+        if (!isEarliestKnown) {
+            earliest = Long.MAX_VALUE;
+            isEarliestKnown = true;
+            order.visit(NOTHING, (entry, marked, bytes, offset, length) -> {
+                earliest = deadline(entry);
+                return false;
+            });
+        }
+        return expiryNanos(earliest);
+    }
+
+    /** Returns expired keys in deadline order, up to the given number. */
+    List<byte[]> expiredKeys(ReadContext context, int limit) {
+        List<byte[]> due = new ArrayList<>();
+        order.visit(NOTHING, (entry, marked, bytes, offset, length) -> {
+            if (due.size() == limit || !isExpired(context, deadline(entry))) {
+                return false;
+            }
+            due.add(Arrays.copyOfRange(entry, Long.BYTES, entry.length));
+            return true;
+        });
+        return due;
+    }
+
+    private static long deadline(byte[] entry) {
+        return ByteBuffer.wrap(entry).getLong();
+    }
+
+    private static byte[] entry(long deadline, byte[] key) {
+        return ByteBuffer.allocate(Long.BYTES + key.length)
+                .putLong(deadline)
+                .put(key)
+                .array();
+    }
+}

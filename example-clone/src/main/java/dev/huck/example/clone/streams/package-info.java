@@ -1,2 +1,0 @@
-/** The stream data type, its consumer groups and its commands. */
-package dev.huck.example.clone.streams;

@@ -1,2 +1,0 @@
-/** Commands that contain other commands: transactions, and the wrapper for a database other than 0. */
-package dev.huck.example.clone.transactions;

@@ -1,0 +1,46 @@
+package dev.huck.example.clone.migrate;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.huck.example.clone.migrate.CommandBatchQueue.CommandBatch;
+import dev.huck.example.clone.migrate.ImportSession.ExistingDataPolicy;
+import dev.huck.raft.api.Command;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+class ReplicationReaderTest {
+    private final CommandBatchQueue batches = new CommandBatchQueue();
+    private final ReplicationReader replica = new ReplicationReader(
+            new ServerEndpoint("127.0.0.1", 1, null, null, null),
+            null,
+            ExistingDataPolicy.REFUSE,
+            batches,
+            new ProgressPrinter(System.out));
+
+    private List<CommandBatch> take() throws InterruptedException {
+        return Objects.requireNonNull(batches.take(1));
+    }
+
+    @Test
+    void replicatedTransactionStaysInOneBatchWhateverItsSize() throws Exception {
+        replica.command(Command.of("MULTI"), "id", 1);
+        replica.command(Command.of("SET", "a", new byte[2 * CommandBatchQueue.BATCH_BYTES]), "id", 2);
+        replica.command(Command.of("SELECT", 5), "id", 3);
+        replica.command(Command.of("INCR", "b"), "id", 4);
+        assertEquals(List.of(), take());
+
+        replica.command(Command.of("EXEC"), "id", 5);
+        List<CommandBatch> taken = take();
+        assertEquals(1, taken.size());
+        assertEquals(new ReplicationPosition("id", 5, 5), taken.get(0).position());
+        List<String> commands = new ArrayList<>();
+        for (ByteBuffer in = ByteBuffer.wrap(taken.get(0).commands()); in.hasRemaining(); ) {
+            Command command = Command.decode(in);
+            commands.add(command.name() + " " + command.string(0));
+        }
+        assertEquals(List.of("select 0", "set a", "select 5", "incr b"), commands);
+    }
+}

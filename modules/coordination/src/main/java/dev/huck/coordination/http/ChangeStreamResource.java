@@ -1,0 +1,111 @@
+package dev.huck.coordination.http;
+
+import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.ReadOptions;
+import dev.huck.service.http.Request;
+import dev.huck.service.http.Resource;
+import dev.huck.service.http.Response;
+import dev.huck.service.http.Stream;
+import dev.huck.service.http.StreamSource;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * Streams the changes of a key as server-sent events, starting now or after the last change that the client has seen.
+ */
+final class ChangeStreamResource implements Resource {
+    private static final String UNAVAILABLE_MESSAGE =
+            "this node can't tell what has changed; try again, or on another node";
+
+    private final ChangeBroadcaster changes;
+
+    ChangeStreamResource(ChangeBroadcaster changes) {
+        this.changes = changes;
+    }
+
+    @Override
+    public CompletionStage<Response> answer(Request request) {
+        String after = request.query("after").orElse(null);
+        // A reconnecting browser repeats its original URL, and sends its real position in the Last-Event-ID header.
+        String last = request.header("last-event-id").orElse(after);
+        if (last != null && !last.matches("\\d{1,18}")) {
+            return CommandErrorResponses.badRequest("the last event's id is a number");
+        }
+        // A user who may not read the key may not read its changes.
+        Command newest = ChangeBroadcaster.newest(KeysResource.path(request), KeysResource.isTrue(request, "children"));
+        return request.client().send(ReadOptions.at(Consistency.LOW), newest).thenCompose(result -> {
+            Answer answer = Answer.of(result);
+            ChangesReply window = ChangesReply.of(answer);
+            if (window == null) {
+                return CompletableFuture.completedFuture(
+                        answer.outcome() == Answer.Outcome.ANSWERED
+                                ? CommandErrorResponses.of(answer)
+                                : unavailable(request));
+            }
+            return last == null
+                    ? CompletableFuture.completedFuture(open(request, window.newest()))
+                    : after(request, Long.parseLong(last));
+        });
+    }
+
+    private CompletionStage<Response> after(Request request, long last) {
+        return changes.find(last).thenApply(window -> {
+            if (window == null) {
+                return unavailable(request);
+            }
+            // A change number that this cluster has not reached comes from another cluster, or from before a restore.
+            if (window.isGone() || last > window.newest()) {
+                return gone(request, last);
+            }
+            return open(request, last);
+        });
+    }
+
+    private Response open(Request request, long position) {
+        ChangeSubscriber reader = new ChangeSubscriber(
+                changes, KeysResource.path(request), KeysResource.isTrue(request, "children"), position);
+        return Response.events(reader).with(NodeStatusHeaders.headers(request.node()));
+    }
+
+    /**
+     * Reports that changes are no longer kept. A browser gets this as an event with status 200, because after any other
+     * status it gives up without telling the page why.
+     */
+    private static Response gone(Request request, long last) {
+        if (request.header("last-event-id").isPresent()) {
+            return Response.events(new FinalEventSource(stream -> ChangeSubscriber.sendGone(stream, last)))
+                    .with(NodeStatusHeaders.headers(request.node()));
+        }
+        return Response.of(
+                        410,
+                        "application/json",
+                        JsonCodec.text(Map.of("after", last, "do", ChangeSubscriber.RESYNC_ADVICE)))
+                .with(NodeStatusHeaders.headers(request.node()));
+    }
+
+    /**
+     * Reports that the node cannot serve the stream now. A browser gets status 200, as in {@link #gone}, so that it
+     * keeps retrying until the cluster has a leader again.
+     */
+    private static Response unavailable(Request request) {
+        return request.header("last-event-id").isPresent()
+                ? Response.events(
+                        new FinalEventSource(stream -> ChangeSubscriber.sendUnavailable(stream, UNAVAILABLE_MESSAGE)))
+                : Response.text(503, UNAVAILABLE_MESSAGE).with("retry-after", "1");
+    }
+
+    /** A stream that sends one final event and closes. */
+    private record FinalEventSource(Consumer<Stream> finalEvent) implements StreamSource {
+        @Override
+        public void opened(Stream stream) {
+            finalEvent.accept(stream);
+        }
+
+        @Override
+        public void closed() {}
+    }
+}

@@ -1,0 +1,65 @@
+package dev.huck.coordination.http;
+
+import dev.huck.raft.api.Result;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fields of a command's map reply. A field whose value is null counts as absent.
+ *
+ * @param values the values of the fields, by field name
+ */
+record ReplyFields(Map<String, Result> values) {
+
+    static ReplyFields of(Result map) {
+        Map<String, Result> values = new HashMap<>();
+        List<Result> all = ((Result.Array) map.orThrow()).elements();
+        for (int i = 0; i + 1 < all.size(); i += 2) {
+            if (!(all.get(i + 1) instanceof Result.Nil)) {
+                values.put(all.get(i).asString(), all.get(i + 1));
+            }
+        }
+        return new ReplyFields(values);
+    }
+
+    boolean has(String name) {
+        return values.containsKey(name);
+    }
+
+    private Result require(String name) {
+        Result value = values.get(name);
+        if (value == null) {
+            throw new IllegalStateException("no " + name + " in " + values.keySet());
+        }
+        return value;
+    }
+
+    long number(String name) {
+        return require(name).asLong();
+    }
+
+    String text(String name) {
+        return require(name).asString();
+    }
+
+    byte @Nullable [] bytes(String name) {
+        return values.get(name) instanceof Result.Bulk bulk ? bulk.bytes() : null;
+    }
+
+    @Nullable
+    ReplyFields map(String name) {
+        return has(name) ? of(require(name)) : null;
+    }
+
+    /** Returns a field that is an array of maps; empty if the field is absent. */
+    List<ReplyFields> maps(String name) {
+        List<ReplyFields> maps = new ArrayList<>();
+        if (has(name)) {
+            ((Result.Array) require(name)).elements().forEach(each -> maps.add(of(each)));
+        }
+        return maps;
+    }
+}

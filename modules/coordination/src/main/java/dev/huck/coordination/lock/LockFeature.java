@@ -1,0 +1,104 @@
+package dev.huck.coordination.lock;
+
+import dev.huck.coordination.feature.CoordinatorFeature;
+import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.WriteContext;
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/** The feature that provides locks, elections, semaphores and barriers, and the sessions that hold them. */
+public final class LockFeature implements CoordinatorFeature {
+    /** The maximum number of leases that expire in one step, so that other commands are not delayed for long. */
+    static final int MAX_EXPIRED_PER_BATCH = 1_000;
+
+    final WakeupTopics topics = new WakeupTopics();
+    final LockState locks = new LockState(topics);
+    private final ImplicitSessionAssigner implicitSessions;
+
+    /** Creates the feature with random ids for implicit sessions. */
+    public LockFeature() {
+        this(UUID::randomUUID);
+    }
+
+    /**
+     * Creates the feature with given session ids, for reproducible tests.
+     *
+     * @param ids supplies the ids of implicit sessions; may be called on any thread
+     */
+    LockFeature(Supplier<UUID> ids) {
+        this.implicitSessions = new ImplicitSessionAssigner(ids);
+    }
+
+    @Override
+    public String name() {
+        return "locks";
+    }
+
+    @Override
+    public void declare(CommandTable.Builder table) {
+        new LockCommandTable(locks, topics, implicitSessions).declare(table);
+    }
+
+    @Override
+    public Command complete(Caller caller, Command command) {
+        return implicitSessions.complete(caller, command);
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        byte[] copy = LockSnapshotCodec.copy(locks);
+        return out -> out.write(copy);
+    }
+
+    @Override
+    public void restore(DataInput in) throws IOException {
+        LockSnapshotCodec.read(in, locks);
+    }
+
+    @Override
+    public void afterBackup(WriteContext context) {
+        locks.clock.advanceTo(context.nanos());
+        locks.afterBackup(context.nanos() / 1_000);
+        topics.signal(context);
+    }
+
+    @Override
+    public long nextTick() {
+        return locks.nextTick();
+    }
+
+    @Override
+    public void tick(WriteContext context) {
+        locks.clock.advanceTo(context.nanos());
+        locks.expire(MAX_EXPIRED_PER_BATCH);
+        topics.signal(context);
+    }
+
+    /**
+     * Whether a fencing token is still valid. {@code CAS} uses this to guard changes of the tree.
+     *
+     * @param path the path of the lock
+     * @param token the token that was returned when the lock was granted
+     * @return false if the lock has been released or lost since
+     */
+    public boolean holds(String path, long token) {
+        SyncPrimitive primitive = locks.primitives.get(path);
+        return primitive != null && primitive.granted.containsKey(token);
+    }
+
+    @Override
+    public Map<String, String> info() {
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put("sessions", Integer.toString(locks.sessions.all().size()));
+        fields.put("locks", Integer.toString(locks.primitives.size()));
+        fields.put("last_token", Long.toString(locks.lastToken));
+        return fields;
+    }
+}

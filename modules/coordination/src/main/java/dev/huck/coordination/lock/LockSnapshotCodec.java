@@ -1,0 +1,126 @@
+package dev.huck.coordination.lock;
+
+import java.io.ByteArrayOutputStream;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collection;
+import java.util.UUID;
+
+/** Writes and reads the lock section of a snapshot. Equal states produce equal bytes. */
+final class LockSnapshotCodec {
+    private static final int FORMAT = 1;
+
+    private LockSnapshotCodec() {}
+
+    /**
+     * Serializes the state into memory. This is fast enough to run between two commands, because {@link LockState} limits
+     * the size of the state.
+     */
+    static byte[] copy(LockState locks) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            write(locks, new DataOutputStream(bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e); // Writing to memory does not fail.
+        }
+        return bytes.toByteArray();
+    }
+
+    private static void write(LockState locks, DataOutput out) throws IOException {
+        out.writeInt(FORMAT);
+        locks.clock.write(out);
+        out.writeLong(locks.lastToken);
+        out.writeInt(locks.sessions.all().size());
+        for (LockSession session : locks.sessions.all()) {
+            write(session.id, out);
+            SnapshotStrings.write(session.label, out);
+            out.writeLong(session.ttl);
+            out.writeBoolean(session.isImplicit);
+            out.writeBoolean(session.isProbed);
+            out.writeLong(session.deadline);
+            session.finishedRequests.write(out);
+        }
+        out.writeInt(locks.primitives.size());
+        for (SyncPrimitive primitive : locks.primitives.values()) {
+            SnapshotStrings.write(primitive.path, out);
+            out.writeByte(primitive.kind.code);
+            out.writeInt(primitive.capacity);
+            out.writeLong(primitive.firstTokenOfRound);
+            writeAll(primitive.granted.values(), out);
+            writeAll(primitive.queue, out);
+        }
+    }
+
+    private static void write(UUID id, DataOutput out) throws IOException {
+        out.writeLong(id.getMostSignificantBits());
+        out.writeLong(id.getLeastSignificantBits());
+    }
+
+    private static void writeAll(Collection<LockClaim> claims, DataOutput out) throws IOException {
+        out.writeInt(claims.size());
+        for (LockClaim claim : claims) {
+            write(claim.session.id, out);
+            SnapshotStrings.write(claim.holder.as(), out);
+            out.writeLong(claim.holder.request());
+            out.writeBoolean(claim.isShared);
+            out.writeInt(claim.permits);
+            SnapshotStrings.write(claim.value, out);
+            out.writeLong(claim.token);
+            out.writeLong(claim.waitDeadline);
+            out.writeInt(claim.requests.size());
+            for (long request : claim.requests) {
+                out.writeLong(request);
+            }
+        }
+    }
+
+    /** Reads exactly the bytes that {@link #copy} wrote. */
+    static void read(DataInput in, LockState locks) throws IOException {
+        int format = in.readInt();
+        if (format != FORMAT) {
+            throw new IOException("the locks are in format " + format + ", and this version reads " + FORMAT);
+        }
+        locks.clock.read(in);
+        locks.lastToken = in.readLong();
+        for (int left = in.readInt(); left > 0; left--) {
+            LockSession session =
+                    new LockSession(readId(in), SnapshotStrings.read(in), in.readLong(), in.readBoolean());
+            session.isProbed = in.readBoolean();
+            locks.sessions.add(session, in.readLong());
+            session.finishedRequests.read(in);
+        }
+        for (int left = in.readInt(); left > 0; left--) {
+            SyncPrimitive primitive =
+                    new SyncPrimitive(SnapshotStrings.read(in), PrimitiveKind.of(in.readByte()), in.readInt());
+            primitive.firstTokenOfRound = in.readLong();
+            locks.primitives.put(primitive.path, primitive);
+            readAll(in, primitive, locks);
+            readAll(in, primitive, locks);
+        }
+    }
+
+    private static UUID readId(DataInput in) throws IOException {
+        return new UUID(in.readLong(), in.readLong());
+    }
+
+    private static void readAll(DataInput in, SyncPrimitive primitive, LockState locks) throws IOException {
+        for (int left = in.readInt(); left > 0; left--) {
+            LockSession session = locks.sessions.find(readId(in));
+            if (session == null) {
+                throw new IOException("the snapshot has a claim without a session on " + primitive.path);
+            }
+            LockClaim.Holder holder = new LockClaim.Holder(SnapshotStrings.read(in), in.readLong());
+            LockClaim claim =
+                    new LockClaim(primitive, session, holder, in.readBoolean(), in.readInt(), SnapshotStrings.read(in));
+            claim.token = in.readLong();
+            claim.waitDeadline = in.readLong();
+            for (int requests = in.readInt(); requests > 0; requests--) {
+                claim.requests.add(in.readLong());
+            }
+            locks.restore(claim);
+        }
+    }
+}

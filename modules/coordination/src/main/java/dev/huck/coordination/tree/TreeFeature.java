@@ -1,0 +1,134 @@
+package dev.huck.coordination.tree;
+
+import dev.huck.coordination.feature.CoordinatorFeature;
+import dev.huck.coordination.tree.state.ChangeEvent;
+import dev.huck.coordination.tree.state.TreeSnapshotCodec;
+import dev.huck.coordination.tree.state.TreeState;
+import dev.huck.coordination.tree.state.TreeStore;
+import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.WriteContext;
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** The feature that provides the tree of values and its commands. */
+public final class TreeFeature implements CoordinatorFeature {
+    private static final Command READ_ROOT = Command.of("key", "get", "/");
+
+    private final TreeStore tree = new TreeStore();
+    private final List<TreeWriteOperation> operations = Stream.of(
+                    TreeNodeCommands.operations(),
+                    BlobCommands.operations(),
+                    QueueCommands.operations(),
+                    SetCommands.operations(),
+                    KeyCommands.operations())
+            .flatMap(List::stream)
+            .toList();
+    private final CasCommand cas;
+
+    /**
+     * Creates the feature with an empty tree.
+     *
+     * @param holds tests whether a token holds the lock at a path, for the lock guards of {@code CAS}
+     */
+    public TreeFeature(BiPredicate<String, Long> holds) {
+        cas = new CasCommand(tree, operations, holds);
+    }
+
+    @Override
+    public String name() {
+        return "tree";
+    }
+
+    @Override
+    public void declare(CommandTable.Builder table) {
+        table.group("tree");
+        new TreeNodeCommands(tree).declare(table);
+        BlobCommands.declare(table, tree);
+        QueueCommands.declare(table, tree);
+        SetCommands.declare(table, tree);
+        new KeyCommands(tree).declare(table);
+        operations.forEach(operation -> operation.declare(table, tree));
+        cas.declare(table);
+        new ChangesCommand(tree).declare(table);
+        NamespaceCommands.declare(table);
+    }
+
+    /**
+     * Refuses a command if the client lacks permission for a command nested in it, because the engine checks only the
+     * paths that are a command's declared keys. Listing or watching the whole tree requires permission to read the
+     * root.
+     */
+    @Override
+    public Command complete(Caller caller, Command command) {
+        Consumer<Command> require = part -> {
+            String refusal = caller.refusal(part);
+            if (refusal != null) {
+                throw new CommandException(refusal);
+            }
+        };
+        switch (command.name()) {
+            case CasCommand.NAME -> cas.forEachNestedCommand(command, require);
+            case ChangesCommand.NAME -> {
+                if (ChangeFilter.ofChanges(command).isAll()) {
+                    require.accept(READ_ROOT);
+                }
+            }
+            case TreeNodeCommands.LIST -> {
+                if (command.count() % 2 == 0) {
+                    require.accept(READ_ROOT);
+                }
+            }
+            default -> {}
+        }
+        return command;
+    }
+
+    /** Captures a reference to the immutable tree, and a copy of the change history. */
+    @Override
+    public Snapshot snapshot() {
+        TreeState state = tree.state();
+        List<ChangeEvent> events = List.copyOf(tree.history().events());
+        return out -> TreeSnapshotCodec.write(state, events, out);
+    }
+
+    @Override
+    public void restore(DataInput in) throws IOException {
+        TreeSnapshotCodec.read(in, tree);
+    }
+
+    @Override
+    public void afterBackup(WriteContext context) {
+        tree.afterBackup(context.nanos() / 1_000);
+    }
+
+    @Override
+    public long nextTick() {
+        return tree.state().nextDeadline();
+    }
+
+    @Override
+    public void tick(WriteContext context) {
+        tree.expire(context);
+    }
+
+    @Override
+    public Map<String, String> info() {
+        TreeState state = tree.state();
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put("tree_nodes", Long.toString(state.items()));
+        fields.put("tree_expiring", Integer.toString(state.deadlines().size()));
+        fields.put("tree_newest_change", Long.toString(state.newest()));
+        fields.put("tree_kept_changes", Integer.toString(tree.history().size()));
+        return fields;
+    }
+}

@@ -1,0 +1,69 @@
+package dev.huck.coordination.tree;
+
+import static dev.huck.raft.api.Arity.atLeast;
+
+import dev.huck.coordination.tree.state.TreeStore;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandTable;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * A command that changes one tree node. {@link CasCommand} runs several such operations atomically.
+ *
+ * @param name the name in the command table, such as {@code set|insert}
+ * @param syntax the argument names for the help text, one of which is {@code path}
+ * @param arguments validates the arguments
+ * @param edit applies the change and writes the reply
+ * @param summary the description for the help text
+ */
+record TreeWriteOperation(
+        String name, List<String> syntax, ArgumentChecker arguments, TreeStore.Edit edit, String summary) {
+
+    /**
+     * Validates the arguments of an operation. Inside {@code CAS}, further arguments may follow that belong to the next
+     * operation.
+     */
+    @FunctionalInterface
+    interface ArgumentChecker {
+        /**
+         * Validates the operation's arguments at the start of the command.
+         *
+         * @return the number of the operation's arguments, including the subcommand name
+         */
+        int check(Command command);
+    }
+
+    void declare(CommandTable.Builder table, TreeStore tree) {
+        int path = syntax.indexOf("path") + words().length;
+        boolean deletes = name.endsWith("delete");
+        table.write(
+                name,
+                atLeast(path),
+                (context, command, reply) -> tree.change(context, command, reply, edit),
+                spec -> (deletes ? spec : spec.flags("denyoom"))
+                        .keys(path, path, 1)
+                        .check(this::checkStandalone)
+                        .help(summary, syntax.toArray(String[]::new)));
+    }
+
+    private void checkStandalone(Command command) {
+        int end = arguments.check(command);
+        if (end < command.count()) {
+            throw new CommandException("ERR unexpected '" + command.string(end) + "': use "
+                    + String.join(" ", words()).toUpperCase(Locale.ROOT) + " " + String.join(" ", syntax));
+        }
+    }
+
+    private String[] words() {
+        return name.split("\\|");
+    }
+
+    /** Whether a command, or a command nested in {@code CAS}, starts with this operation's name. */
+    boolean isNameOf(Command command) {
+        String[] words = words();
+        return command.name().equals(words[0])
+                && (words.length == 1 || (command.count() > 0 && command.is(0, words[1])));
+    }
+}

@@ -1,0 +1,205 @@
+package dev.huck.coordination.tree.state;
+
+import dev.huck.coordination.tree.state.TreeState.Deadline;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
+import org.pcollections.TreePVector;
+
+/**
+ * Writes and reads the tree's section of a snapshot. Later releases must read it, so any change of the format needs a
+ * new format number.
+ */
+public final class TreeSnapshotCodec {
+    private static final int FORMAT = 1;
+    private static final int NOTHING = 0;
+    private static final int BLOB = 1;
+    private static final int SET = 2;
+    private static final int QUEUE = 3;
+
+    private TreeSnapshotCodec() {}
+
+    public static void write(TreeState state, List<ChangeEvent> events, DataOutput out) throws IOException {
+        out.writeInt(FORMAT);
+        out.writeLong(state.newest());
+        write(state.root(), out);
+        out.writeInt(events.size());
+        for (ChangeEvent event : events) {
+            out.writeLong(event.id());
+            out.writeUTF(event.path());
+            write(event.before(), out);
+            write(event.after(), out);
+            out.writeLong(event.ttl());
+            out.writeBoolean(event.conditional());
+            out.writeLong(event.last());
+        }
+    }
+
+    private static void write(TreeNode node, DataOutput out) throws IOException {
+        out.writeLong(node.version());
+        out.writeLong(node.initialChildVersion());
+        write(node.item(), out);
+        out.writeInt(node.children().size());
+        for (Map.Entry<String, TreeNode> child : node.children().entrySet()) {
+            out.writeUTF(child.getKey());
+            write(child.getValue(), out);
+        }
+    }
+
+    private static void write(@Nullable StoredItem item, DataOutput out) throws IOException {
+        if (item == null) {
+            out.writeByte(NOTHING);
+            return;
+        }
+        NodeContent content = item.content();
+        out.writeByte(
+                content instanceof NodeContent.Blob ? BLOB : content instanceof NodeContent.ValueSet ? SET : QUEUE);
+        out.writeLong(item.created());
+        out.writeLong(item.updated());
+        out.writeLong(item.deadline());
+        if (content instanceof NodeContent.Blob blob) {
+            out.writeUTF(blob.type());
+            write(blob.bytes(), out);
+        } else if (content instanceof NodeContent.ValueSet set) {
+            write(set.values().size(), set.values(), out);
+        } else if (content instanceof NodeContent.ValueQueue queue) {
+            write(queue.values().size(), queue.values(), out);
+        }
+    }
+
+    private static void write(int size, Iterable<byte[]> values, DataOutput out) throws IOException {
+        out.writeInt(size);
+        for (byte[] value : values) {
+            write(value, out);
+        }
+    }
+
+    private static void write(byte[] bytes, DataOutput out) throws IOException {
+        out.writeInt(bytes.length);
+        out.write(bytes);
+    }
+
+    /** Reads the tree's section of a snapshot into an empty tree. */
+    public static void read(DataInput in, TreeStore tree) throws IOException {
+        int format = in.readInt();
+        if (format != FORMAT) {
+            throw new IOException(
+                    "the snapshot has a tree of format " + format + "; this version of the coordinator reads " + FORMAT
+                            + ": install the one that wrote it, or a newer one");
+        }
+        long newest = in.readLong();
+        NodeReader reader = new NodeReader(in);
+        TreeNode root = reader.node("/");
+        List<ChangeEvent> events = new ArrayList<>();
+        for (int left = reader.size(); left > 0; left--) {
+            events.add(new ChangeEvent(
+                    in.readLong(),
+                    in.readUTF(),
+                    reader.item(),
+                    reader.item(),
+                    in.readLong(),
+                    in.readBoolean(),
+                    in.readLong()));
+        }
+        if (!events.isEmpty() && events.get(events.size() - 1).id() != newest) {
+            throw new IOException("the snapshot's last change is not " + newest);
+        }
+        tree.restore(new TreeState(root, newest, reader.items, reader.deadlines), events);
+    }
+
+    /** Reads nodes, and recomputes the item count and the set of deadlines, which the snapshot does not store. */
+    private static final class NodeReader {
+        private final DataInput in;
+        private long items;
+        private TreePSet<Deadline> deadlines = TreeState.EMPTY.deadlines();
+
+        NodeReader(DataInput in) {
+            this.in = in;
+        }
+
+        TreeNode node(String path) throws IOException {
+            long version = in.readLong();
+            long first = in.readLong();
+            StoredItem item = item();
+            if (item != null) {
+                items++;
+                if (item.deadline() != StoredItem.NO_DEADLINE) {
+                    deadlines = deadlines.plus(new Deadline(item.deadline(), path));
+                }
+            }
+            int left = size();
+            if (left == 0) {
+                return new TreeNode(version, first, item, TreeNode.NO_CHILDREN);
+            }
+            TreeMap<String, TreeNode> children = new TreeMap<>();
+            for (; left > 0; left--) {
+                String name = in.readUTF();
+                children.put(name, node(TreePath.child(path, name)));
+            }
+            return new TreeNode(version, first, item, TreePMap.fromSortedMap(children));
+        }
+
+        @Nullable
+        StoredItem item() throws IOException {
+            int kind = in.readUnsignedByte();
+            if (kind == NOTHING) {
+                return null;
+            }
+            long created = in.readLong();
+            long updated = in.readLong();
+            long deadline = in.readLong();
+            NodeContent content =
+                    switch (kind) {
+                        case BLOB -> {
+                            String type = in.readUTF().intern();
+                            yield new NodeContent.Blob(value(), type);
+                        }
+                        case SET -> {
+                            List<byte[]> values = values();
+                            yield new NodeContent.ValueSet(
+                                    TreePSet.from(Arrays::compareUnsigned, values), bytes(values));
+                        }
+                        case QUEUE -> {
+                            List<byte[]> values = values();
+                            yield new NodeContent.ValueQueue(TreePVector.from(values), bytes(values));
+                        }
+                        default -> throw new IOException("a node of kind " + kind + " in the snapshot");
+                    };
+            return new StoredItem(content, created, updated, deadline);
+        }
+
+        private List<byte[]> values() throws IOException {
+            List<byte[]> values = new ArrayList<>();
+            for (int left = size(); left > 0; left--) {
+                values.add(value());
+            }
+            return values;
+        }
+
+        private static long bytes(List<byte[]> values) {
+            return values.stream().mapToLong(value -> value.length).sum();
+        }
+
+        private byte[] value() throws IOException {
+            byte[] bytes = new byte[size()];
+            in.readFully(bytes);
+            return bytes;
+        }
+
+        int size() throws IOException {
+            int size = in.readInt();
+            if (size < 0) {
+                throw new IOException("a size of " + size + " in the snapshot");
+            }
+            return size;
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package dev.huck.coordination.tree.state;
+
+import java.util.Comparator;
+import org.pcollections.TreePSet;
+
+/**
+ * An immutable version of the whole tree.
+ *
+ * @param root the root node, which always exists
+ * @param newest the id of the last change
+ * @param items the number of nodes that have an item
+ * @param deadlines the expiry times of all items that have one, earliest first
+ */
+public record TreeState(TreeNode root, long newest, long items, TreePSet<Deadline> deadlines) {
+
+    /**
+     * The expiry time of one item.
+     *
+     * @param nanos the expiry time in replicated time, since the epoch
+     * @param path the path of the item's node
+     */
+    record Deadline(long nanos, String path) {}
+
+    private static final Comparator<Deadline> ORDER =
+            Comparator.comparingLong(Deadline::nanos).thenComparing(Deadline::path);
+
+    static final TreeState EMPTY = new TreeState(TreeNode.EMPTY_ROOT, 0, 0, TreePSet.empty(ORDER));
+
+    public long nextDeadline() {
+        return deadlines.isEmpty() ? StoredItem.NO_DEADLINE : deadlines.first().nanos();
+    }
+}

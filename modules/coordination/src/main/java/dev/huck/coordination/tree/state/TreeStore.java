@@ -1,0 +1,76 @@
+package dev.huck.coordination.tree.state;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.WriteContext;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Holds the current version of the tree and the history of its recent changes. */
+public final class TreeStore {
+    /** The pub/sub channel on which the newest change number is published after each change. */
+    public static final String CHANNEL = "coordination:changes";
+
+    private static final byte[] CHANNEL_BYTES = CHANNEL.getBytes(StandardCharsets.UTF_8);
+    /** Limits the items that expire in one step, because client commands wait meanwhile. */
+    private static final int MAX_EXPIRED_PER_BATCH = 10_000;
+
+    private ChangeHistory history = new ChangeHistory();
+    private TreeState state = TreeState.EMPTY;
+
+    /** The body of a write command: changes the tree through a transaction, and writes the reply. */
+    @FunctionalInterface
+    public interface Edit {
+        void run(TreeTransaction transaction, Command command, Reply reply);
+    }
+
+    public TreeState state() {
+        return state;
+    }
+
+    public ChangeHistory history() {
+        return history;
+    }
+
+    /** Runs a write command in a transaction. If the command fails, the tree is unchanged. */
+    public void change(WriteContext context, Command command, Reply reply, Edit edit) {
+        TreeTransaction transaction = new TreeTransaction(state, context);
+        transaction.removeExpired(MAX_EXPIRED_PER_BATCH);
+        edit.run(transaction, command, reply);
+        commit(transaction, context);
+    }
+
+    /** Removes expired items, up to the limit for one step. */
+    public void expire(WriteContext context) {
+        TreeTransaction transaction = new TreeTransaction(state, context);
+        transaction.removeExpired(MAX_EXPIRED_PER_BATCH);
+        commit(transaction, context);
+    }
+
+    private void commit(TreeTransaction transaction, WriteContext context) {
+        List<ChangeEvent> events = transaction.events();
+        if (events.isEmpty()) {
+            return;
+        }
+        state = transaction.state();
+        long newest = state.newest();
+        history.add(events.stream().map(event -> event.endingWith(newest)).toList());
+        context.publish(CHANNEL_BYTES, Long.toString(newest).getBytes(StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Clears the change history and raises the change number in a cluster that was restored from a backup. Clients must
+     * not resume after a change of the old cluster, because they would miss the changes made here.
+     *
+     * @param micros the time in microseconds since the epoch, which exceeds any count of changes
+     */
+    public void afterBackup(long micros) {
+        state = new TreeState(state.root(), Math.max(state.newest(), micros), state.items(), state.deadlines());
+        history = new ChangeHistory();
+    }
+
+    public void restore(TreeState restored, List<ChangeEvent> events) {
+        state = restored;
+        history.add(events);
+    }
+}

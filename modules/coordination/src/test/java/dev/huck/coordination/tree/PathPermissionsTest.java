@@ -1,0 +1,81 @@
+package dev.huck.coordination.tree;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.huck.coordination.Coordinator;
+import dev.huck.coordination.CoordinatorShell;
+import dev.huck.harness.RespTestClient;
+import dev.huck.raft.testkit.cluster.TestCluster;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.util.Base64;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests a user whose ACL rules allow only the paths under /app. */
+class PathPermissionsTest {
+    @RegisterExtension
+    static final TestCluster NODE = TestCluster.of(1, Coordinator::new);
+
+    @BeforeAll
+    static void addUser() {
+        assertEquals(
+                "OK",
+                CoordinatorShell.text(
+                        NODE.send("ACL", "SETUSER", "app", "on", ">secret", "~/app", "~/app/*", "+@all")));
+        NODE.send("KEY", "PUT", "/app/colour", "red");
+        NODE.send("KEY", "PUT", "/other", "1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "LS, NOPERM",
+        "LS COUNT 5, NOPERM",
+        "LS /app, [/app/colour",
+        "CHANGES 0, NOPERM",
+        "CHANGES 0 PATH / SUBTREE, NOPERM",
+        "CHANGES 0 PATH /app SUBTREE, [oldest",
+        "FOLLOW / SUBTREE AFTER 0 ONCE, NOPERM",
+        "FOLLOW /app SUBTREE AFTER 0 ONCE, [id",
+        "CAS THEN DELETE /other, NOPERM",
+        "CAS /other 0 THEN BLOB PUT /app/colour blue, NOPERM",
+        "CAS /app MISSING THEN DELETE /app, CONFLICT",
+    })
+    void everyCommandEnforcesTheUsersPathPatterns(String command, String reply) throws IOException {
+        String address = NODE.node(0).address();
+        try (RespTestClient wire =
+                new RespTestClient(Integer.parseInt(address.substring(address.lastIndexOf(':') + 1)))) {
+            assertEquals("OK", CoordinatorShell.text(wire.result("AUTH", "app", "secret")));
+            assertEquals(
+                    reply,
+                    CoordinatorShell.text(wire.result((Object[]) command.split(" ")))
+                            .split(" ")[0]);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/api/keys/other, 403",
+        "/api/keys/?children=true, 403",
+        "/api/keys/?stream=true&children=true, 403",
+        "/api/keys/other?stream=true&after=0, 403",
+        "/keys/other/, 403",
+        "/api/locks/other, 403",
+        "/api/keys/app/colour, 200",
+        "/api/keys/app?stream=true&children=true, 200",
+        "/api/locks/app/job, 200",
+    })
+    void httpEndpointsEnforceTheUsersPathPatterns(String path, int status) throws Exception {
+        HttpURLConnection http = (HttpURLConnection)
+                URI.create("http://" + NODE.node(0).address() + path).toURL().openConnection();
+        http.setRequestProperty(
+                "authorization", "Basic " + Base64.getEncoder().encodeToString("app:secret".getBytes(UTF_8)));
+        http.setRequestProperty("connection", "close");
+        assertEquals(status, http.getResponseCode());
+        http.disconnect();
+    }
+}

@@ -1,0 +1,160 @@
+package dev.huck.engine.ratis;
+
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.READ;
+import static java.nio.file.StandardOpenOption.SYNC;
+import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
+
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.spi.LogDirectory;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The file {@code engine} in a node's directory. Its first line, which other engines read too, names the engine that
+ * owns the directory. The other lines hold the node's identity and its cluster.
+ */
+final class NodeIdentityFile {
+    private static final String FILE = "engine";
+
+    /** How a node became a member of its cluster. */
+    enum JoinMode {
+        CREATED,
+        JOINED,
+        LEARNER
+    }
+
+    private final Path directory;
+    private final RatisMemberId name;
+    private volatile @Nullable UUID cluster;
+    private volatile JoinMode origin;
+
+    private NodeIdentityFile(Path directory, RatisMemberId name, @Nullable UUID cluster, JoinMode origin) {
+        this.directory = directory;
+        this.name = name;
+        this.cluster = cluster;
+        this.origin = origin;
+    }
+
+    static boolean existsIn(Path directory) {
+        try {
+            Path file = directory.resolve(FILE);
+            return Files.exists(file) && read(file).get(0).equals(RatisEngine.NAME);
+        } catch (IOException e) {
+            return false; // Opening the directory will report the error.
+        }
+    }
+
+    /**
+     * Reads the node's identity, or writes it at the node's first start.
+     *
+     * @param directory the node's directory
+     * @param newIdentity the identity to use if none is recorded yet
+     * @throws HuckException.StartFailed if the directory belongs to another engine, or the recorded address differs
+     */
+    static NodeIdentityFile open(Path directory, RatisMemberId newIdentity) throws IOException {
+        Path file = directory.resolve(FILE);
+        if (!Files.exists(file)) {
+            refuseRaftEngineDirectory(directory);
+            return create(directory, newIdentity);
+        }
+        List<String> lines = read(file);
+        if (lines.size() != 4
+                || !lines.get(0).equals(RatisEngine.NAME)
+                || !lines.get(3).matches("created|joined|learner")) {
+            throw new HuckException.StartFailed("ERR " + file + " is not of the engine 'ratis', or damaged", null);
+        }
+        if (lines.get(2).equals("-")) {
+            return create(
+                    directory,
+                    newIdentity); // No cluster knows this node yet, so it may take a new identity: a cluster may have
+            // refused its id or address.
+        }
+        RatisMemberId name = RatisMemberId.parse(lines.get(1));
+        UnsupportedFeatures.refuse(
+                !name.address().equals(newIdentity.address()),
+                "another address; start it at " + name.address() + ", or join with an empty directory");
+        return new NodeIdentityFile(
+                directory,
+                name,
+                UUID.fromString(lines.get(2)),
+                JoinMode.valueOf(lines.get(3).toUpperCase(Locale.ROOT)));
+    }
+
+    private static NodeIdentityFile create(Path directory, RatisMemberId name) throws IOException {
+        NodeIdentityFile empty = new NodeIdentityFile(directory, name, null, JoinMode.JOINED);
+        empty.write();
+        return empty;
+    }
+
+    /**
+     * Refuses a directory of the engine {@code raft}, which writes no {@code engine} file and is recognised by its
+     * other files.
+     */
+    private static void refuseRaftEngineDirectory(Path directory) {
+        if (Stream.of("node", "log", "snapshots").anyMatch(name -> Files.exists(directory.resolve(name)))) {
+            throw new HuckException.StartFailed(
+                    "ERR the directory " + directory + " belongs to the engine 'raft': start it with --engine raft, or"
+                            + " choose another directory; a backup takes the data there",
+                    null);
+        }
+    }
+
+    private static List<String> read(Path file) throws IOException {
+        List<String> lines = Files.readAllLines(file, StandardCharsets.UTF_8);
+        return lines.isEmpty() ? List.of("") : lines;
+    }
+
+    /** Returns the folder with the node's data: Huck's files, and Ratis's files in the subfolder {@code log}. */
+    static Path dataDirectory(Path directory) {
+        return directory.resolve(RatisEngine.NAME);
+    }
+
+    RatisMemberId name() {
+        return name;
+    }
+
+    /**
+     * @return the cluster's id; null if the node has neither created nor joined a cluster
+     */
+    @Nullable
+    UUID cluster() {
+        return cluster;
+    }
+
+    JoinMode origin() {
+        return origin;
+    }
+
+    /**
+     * Records the cluster that this node belongs to. The record is durable on return.
+     *
+     * @param id the cluster's id; null for no cluster, in which case the next start deletes all data
+     */
+    void setCluster(@Nullable UUID id, JoinMode how) throws IOException {
+        cluster = id;
+        origin = how;
+        write();
+    }
+
+    private void write() throws IOException {
+        LogDirectory.make(directory);
+        Path next = directory.resolve(FILE + ".tmp");
+        String text = RatisEngine.NAME + "\n" + name + "\n" + (cluster == null ? "-" : cluster) + "\n"
+                + origin.name().toLowerCase(Locale.ROOT) + "\n";
+        Files.writeString(next, text, CREATE, TRUNCATE_EXISTING, SYNC);
+        Files.move(next, directory.resolve(FILE), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        try (FileChannel folder = FileChannel.open(directory, READ)) {
+            folder.force(true);
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package dev.huck.engine.ratis;
+
+import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.node.SnapshotScheduler;
+
+/**
+ * The components that {@link RatisReplicator} and {@link RatisCluster} receive after their construction, because the state
+ * machine is created from those two objects.
+ */
+record RatisComponents(
+        ReplicatedMachine machine,
+        RatisServer ratis,
+        RatisStateMachine applier,
+        RatisMembershipChanger changes,
+        SnapshotScheduler snapshots,
+        AgreedConfiguration agreed,
+        InvitationHandler founder) {}

@@ -1,0 +1,329 @@
+package dev.huck.engine.ratis;
+
+import dev.huck.engine.ratis.NodeIdentityFile.JoinMode;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.MembershipChange.Kind;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.platform.env.EventThread;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.apache.ratis.client.RaftClient;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.GroupInfoReply;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.exceptions.SetConfigurationException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Adds and removes members, and transfers leadership. Ratis's admin client blocks on each request, so this class has
+ * its own thread.
+ */
+final class RatisMembershipChanger {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final long RETRY_NANOS = 200_000_000L;
+    private static final Set<Kind> STEPS_WITHOUT_INVITATION = Set.of(Kind.REMOVE, Kind.DEMOTE, Kind.MOVE);
+
+    private final EventThread thread;
+    private final Options options;
+    private final NodeIdentityFile folder;
+    private final RatisServer ratis;
+    private volatile boolean closed;
+
+    RatisMembershipChanger(EventThread thread, Options options, NodeIdentityFile folder, RatisServer ratis) {
+        this.thread = thread;
+        this.options = options;
+        this.folder = folder;
+        this.ratis = ratis;
+    }
+
+    void close() {
+        closed = true;
+        thread.close();
+    }
+
+    /** A call to Ratis that blocks until it is answered. */
+    private interface BlockingCall<T> {
+        T run() throws IOException;
+    }
+
+    private CompletionStage<Void> runAsync(BlockingCall<RaftClientReply> work) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        thread.execute(() -> {
+            try {
+                check(work.run());
+                done.complete(null);
+            } catch (HuckException e) {
+                done.completeExceptionally(e);
+            } catch (IOException | RuntimeException e) {
+                done.completeExceptionally(new HuckException.OutcomeUnknown(
+                        "UNKNOWN the change may have taken effect: see RAFT SERVER LIST (" + e.getMessage() + ")"));
+            }
+        });
+        return done;
+    }
+
+    private static void check(RaftClientReply reply) throws IOException {
+        if (!reply.isSuccess()) {
+            throw reply.getException() == null ? new IOException("Ratis has refused it") : reply.getException();
+        }
+    }
+
+    /** Retries a call until it succeeds, is refused, or the join timeout expires. */
+    private <T> T retryUntilJoinTimeout(BlockingCall<T> work) throws IOException {
+        long end = System.nanoTime() + options.joinTimeout().toNanos();
+        while (true) {
+            try {
+                return work.run();
+            } catch (IOException | RuntimeException e) {
+                if (e instanceof HuckException || closed || System.nanoTime() - end > 0) {
+                    throw e;
+                }
+                LOG.debug("a node can't join yet", e);
+                LockSupport.parkNanos(RETRY_NANOS);
+            }
+        }
+    }
+
+    // ---- this node joins
+
+    /**
+     * Joins the cluster at the addresses given by {@code --join}, unless this node is already a member.
+     *
+     * @param failed receives the error if the node can't join
+     */
+    void join(Consumer<Throwable> failed) {
+        thread.execute(() -> {
+            try {
+                retryUntilJoinTimeout(() -> isMember() || requestJoin());
+            } catch (HuckException refusal) {
+                failed.accept(new HuckException.StartFailed(String.valueOf(refusal.getMessage()), null));
+            } catch (IOException | RuntimeException e) {
+                failed.accept(new HuckException.StartFailed(
+                        "ERR can't join " + options.join().orElse("") + " after " + options.joinTimeout() + ": "
+                                + e.getMessage(),
+                        new TimeoutException()));
+            }
+        });
+    }
+
+    private boolean isMember() {
+        Map<RatisMemberId, Boolean> members = learnerFlags(ratis.members());
+        return members.containsKey(folder.name())
+                && members.containsValue(
+                        false); // A new learner's initial configuration holds only itself and no voter.
+    }
+
+    private boolean requestJoin() throws IOException {
+        IOException last = new IOException("no member has answered");
+        for (String address : options.join().orElse("").split(",")) {
+            try {
+                RaftGroup group = ratis.describe(address.strip()).getGroup();
+                Map<RatisMemberId, Boolean> members = learnerFlags(group.getPeers());
+                if (!members.containsValue(false)) {
+                    throw new IOException(address + " has not joined a cluster yet: give --join a member's address");
+                }
+                refuseDuplicateIdOrAddress(folder.name(), members.keySet());
+                if (folder.cluster() == null) {
+                    folder.setCluster(group.getGroupId().getUuid(), origin(options.learner()));
+                    ratis.joinCluster(group.getGroupId().getUuid());
+                }
+                members.putIfAbsent(folder.name(), options.learner());
+                check(setConfiguration(group, members));
+                return true;
+            } catch (IOException e) {
+                last = e;
+            }
+        }
+        throw last;
+    }
+
+    private static JoinMode origin(boolean learner) {
+        return learner ? JoinMode.LEARNER : JoinMode.JOINED;
+    }
+
+    /**
+     * Refuses a node with a member's id or address but another store id. Ratis would treat a node that has lost its
+     * directory as a new node, and add it beside its old membership.
+     */
+    private static void refuseDuplicateIdOrAddress(RatisMemberId newcomer, Collection<RatisMemberId> members) {
+        for (RatisMemberId member : members) {
+            boolean sameId = member.id().equals(newcomer.id());
+            if (member.store() != newcomer.store()
+                    && (sameId || member.address().equals(newcomer.address()))) {
+                throw new HuckException.Rejected(
+                        "ERR a member with " + (sameId ? "id " + member.id() : "address " + member.address())
+                                + " exists, with another data directory: if that directory is lost, run RAFTREMOVEPEER "
+                                + member.id() + " first, then try again");
+            }
+        }
+    }
+
+    // ---- an operator changes the members
+
+    CompletionStage<Void> change(MembershipChange change) {
+        return runAsync(() -> {
+            if (change.basis().isPresent()) {
+                throw UnsupportedFeatures.command("RAFT IF");
+            }
+            RaftGroup group = group();
+            Map<RatisMemberId, Boolean> members = learnerFlags(group.getPeers());
+            // An invitation can't be withdrawn, so the steps that need no invitation are validated first.
+            change.steps().stream()
+                    .filter(step -> STEPS_WITHOUT_INVITATION.contains(step.kind()))
+                    .forEach(step -> apply(step, new HashMap<>(members), group));
+            change.steps().forEach(step -> apply(step, members, group));
+            if (!members.containsValue(false)) {
+                throw new HuckException.Rejected("ERR the last voter can't be removed");
+            }
+            return setConfiguration(group, members);
+        });
+    }
+
+    private void apply(MembershipChange.Step step, Map<RatisMemberId, Boolean> members, RaftGroup before) {
+        String name = step.member();
+        switch (step.kind()) {
+            case ADD_VOTER ->
+                members.put(find(name, members).orElseGet(() -> invite(name, false, before, members)), false);
+            case ADD_LEARNER ->
+                members.putIfAbsent(find(name, members).orElseGet(() -> invite(name, true, before, members)), true);
+            case REMOVE -> members.remove(requireMember(name, members));
+            case PROMOTE -> members.put(requireMember(name, members), false);
+            case DEMOTE ->
+                throw UnsupportedFeatures.command("RAFT DEMOTE; remove the member, and let it join with --learner");
+            case MOVE -> throw UnsupportedFeatures.command("RAFT MOVE");
+        }
+    }
+
+    /**
+     * Invites the node at an address, and returns its member id once it has left its own cluster and is ready to be
+     * added.
+     */
+    private RatisMemberId invite(
+            String address, boolean learner, RaftGroup group, Map<RatisMemberId, Boolean> planned) {
+        if (HostPort.parse(address).filter(HostPort::isComplete).isEmpty()) {
+            throw new HuckException.Rejected("ERR invalid address '" + address + "': expected host:port");
+        }
+        InvitationHandler.Invitation invitation =
+                new InvitationHandler.Invitation(group.getGroupId().getUuid(), origin(learner));
+        try {
+            return retryUntilJoinTimeout(() -> {
+                GroupInfoReply remoteInfo = ratis.describe(address);
+                RatisMemberId name =
+                        RatisMemberId.of(remoteInfo.getRoleInfoProto().getSelf());
+                // Also check the members that this change removes: Ratis would count the responses from one address as
+                // those of two voters.
+                refuseDuplicateIdOrAddress(name, learnerFlags(group.getPeers()).keySet());
+                refuseDuplicateIdOrAddress(name, planned.keySet());
+                if (!remoteInfo.getGroup().getGroupId().equals(group.getGroupId())) {
+                    String refusal = ratis.invite(address, remoteInfo.getGroup().getGroupId(), invitation);
+                    if (refusal.isEmpty()) {
+                        throw new IOException("it has not been started again");
+                    }
+                    throw new HuckException.Rejected(refusal);
+                }
+                if (learner && remoteInfo.getRoleInfoProto().getRole() != RaftPeerRole.LISTENER) {
+                    throw UnsupportedFeatures.command(
+                            "a learner that was to be a voter; start it with an empty directory");
+                }
+                return name;
+            });
+        } catch (IOException e) {
+            throw new HuckException.Rejected("ERR no answer in time from " + address
+                    + ": check that a node with the engine 'ratis' runs there, and try again; the members are the same,"
+                    + " but that node may have left its own cluster to wait for this one (" + e.getMessage() + ")");
+        }
+    }
+
+    private static Optional<RatisMemberId> find(String idOrAddress, Map<RatisMemberId, Boolean> members) {
+        return members.keySet().stream()
+                .filter(name -> name.id().equals(idOrAddress) || name.address().equals(idOrAddress))
+                .findAny();
+    }
+
+    private static RatisMemberId requireMember(String idOrAddress, Map<RatisMemberId, Boolean> members) {
+        return find(idOrAddress, members).orElseThrow(() -> new HuckException.Rejected(ClusterAdmin.UNKNOWN_PEER));
+    }
+
+    CompletionStage<Void> transfer(String idOrAddress) {
+        return runAsync(() -> {
+            RaftGroup group = group();
+            Map<RatisMemberId, Boolean> voters = learnerFlags(group.getPeers());
+            voters.values().removeIf(learns -> learns);
+            RaftPeerId to = idOrAddress.isEmpty()
+                    ? ratis.successor()
+                    : requireMember(idOrAddress, voters).peerId();
+            try (RaftClient client = ratis.admin(group)) {
+                return client.admin()
+                        .transferLeadership(to, 3 * options.electionTimeoutMax().toMillis());
+            }
+        });
+    }
+
+    // ---- Ratis's configuration
+
+    private RaftGroup group() {
+        RaftGroupId id = ratis.division()
+                .filter(any -> any.getInfo().getLeaderId() != null)
+                .map(own -> own.getMemberId().getGroupId())
+                .orElseThrow(() -> new HuckException.NotLeader("CLUSTERDOWN no leader is known; nothing was done"));
+        return RaftGroup.valueOf(id, ratis.members());
+    }
+
+    /** Maps each member to whether it is a learner. */
+    private static Map<RatisMemberId, Boolean> learnerFlags(Collection<RaftPeer> peers) {
+        Map<RatisMemberId, Boolean> members = new HashMap<>();
+        peers.forEach(
+                peer -> members.put(RatisMemberId.of(peer.getId()), peer.getStartupRole() == RaftPeerRole.LISTENER));
+        return members;
+    }
+
+    private static List<RaftPeer> peers(Map<RatisMemberId, Boolean> members, boolean learners) {
+        return members.keySet().stream()
+                .filter(name -> Objects.equals(members.get(name), learners))
+                .map(name -> name.peer(learners))
+                .toList();
+    }
+
+    /**
+     * Replaces the members by compare-and-set. The change fails if the members differ from those of the given group, so
+     * earlier checks against that group remain valid.
+     */
+    private RaftClientReply setConfiguration(RaftGroup group, Map<RatisMemberId, Boolean> members) throws IOException {
+        Map<RatisMemberId, Boolean> before = learnerFlags(group.getPeers());
+        SetConfigurationRequest.Arguments change = SetConfigurationRequest.Arguments.newBuilder()
+                .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
+                .setServersInCurrentConf(peers(before, false))
+                .setListenersInCurrentConf(peers(before, true))
+                .setServersInNewConf(peers(members, false))
+                .setListenersInNewConf(peers(members, true))
+                .build();
+        try (RaftClient client = ratis.admin(group)) {
+            return client.admin().setConfiguration(change);
+        } catch (SetConfigurationException e) {
+            if (String.valueOf(e.getMessage()).contains("changes a majority")) {
+                throw UnsupportedFeatures.command("a change after which half of the voters are new; add one at a time");
+            }
+            throw e;
+        }
+    }
+}

@@ -1,0 +1,278 @@
+package dev.huck.engine.ratis;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.engine.ClientRequest;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.platform.env.BatchingQueue;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.EventThread;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements the {@code Replicator} interface with Ratis. Proposals and reads are batched on this class's own
+ * event-loop thread.
+ */
+final class RatisReplicator implements Replicator, RatisStateMachine.LogListener {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final int MAX_TASKS_PER_BATCH = 4096;
+    private static final long CONFIGURATION_RETRY_NANOS = 50_000_000L;
+
+    private final Environment environment;
+    private final Options options;
+    private final EventThread thread;
+    private final BatchingQueue<Runnable> inbox;
+    private final Consumer<Throwable> failed;
+    private final Consumer<String> elected;
+    private @Nullable RatisComponents parts;
+    private @Nullable WriteProposer proposals;
+    private @Nullable ReadIndexBatcher reads;
+    /** The first command of a cluster that was restored from a backup; null if there is none. */
+    private @Nullable Command afterBackup;
+    /** Whether the leader may have to write a new configuration entry. */
+    private boolean configurationDirty;
+    /** The term of the last committed entry. Used only by Ratis's apply thread. */
+    private long lastTerm;
+
+    /**
+     * Creates a replicator that does nothing until {@link #wire} is called.
+     *
+     * @param failed receives the error that stops the node; may be called on any thread
+     * @param elected receives the address of each new leader, on the event-loop thread
+     */
+    RatisReplicator(Environment environment, Options options, Consumer<Throwable> failed, Consumer<String> elected) {
+        this.elected = elected;
+        this.environment = environment;
+        this.options = options;
+        this.failed = failed;
+        this.thread = environment.newThread("ratis");
+        this.inbox = new BatchingQueue<>(thread, MAX_TASKS_PER_BATCH, this::runBatch);
+    }
+
+    /** Supplies the components that are created after this object. Called before Ratis starts. */
+    void wire(RatisComponents all, @Nullable Command first) {
+        long request = options.requestTimeout().toNanos();
+        long answer = options.electionTimeoutMax().toNanos();
+        parts = all;
+        afterBackup = first;
+        proposals = new WriteProposer(environment, thread, inbox::post, all.ratis(), all.machine(), request);
+        reads = new ReadIndexBatcher(environment, thread, inbox::post, all.ratis(), all.machine(), request, answer);
+    }
+
+    /** Returns a component that is null until the node is wired together; throws if it is still null. */
+    static <T> T requireWired(@Nullable T part) {
+        return Objects.requireNonNull(part, "not started");
+    }
+
+    private void runBatch(List<Runnable> tasks) {
+        tasks.forEach(Runnable::run);
+        if (configurationDirty) {
+            writeConfigurationIfChanged();
+        }
+        requireWired(proposals).send(requireWired(parts).agreed().isMember());
+        requireWired(reads).send();
+    }
+
+    // ---- clients' requests
+
+    @Override
+    public void submit(List<? extends ClientRequest> requests) {
+        inbox.post(() -> {
+            String leader = redirectAddress();
+            for (ClientRequest request : requests) {
+                if (leader != null && (request.isWrite() || !options.followerReads())) {
+                    requireWired(parts).machine().fail(List.of(request), "TRY " + leader);
+                } else if (request.isWrite()) {
+                    requireWired(proposals).add(request);
+                } else {
+                    requireWired(reads).add(request);
+                }
+            }
+        });
+    }
+
+    /** Returns the leader's address if this node redirects clients there; otherwise null. */
+    private @Nullable String redirectAddress() {
+        RatisServer server = requireWired(parts).ratis();
+        RaftPeerId leader = options.forward() ? null : server.leader();
+        return leader == null || server.isLeader()
+                ? null
+                : RatisMemberId.of(leader).address();
+    }
+
+    @Override
+    public void requestCommitIndex() {
+        inbox.post(requireWired(reads)::refresh);
+    }
+
+    @Override
+    public boolean isLeader() {
+        return parts != null && parts.ratis().isLeaderReady();
+    }
+
+    @Override
+    public boolean receivesEntries() {
+        return parts != null && parts.ratis().leader() != null;
+    }
+
+    /** Always true, because this engine never admits a read under a leader lease. */
+    @Override
+    public boolean isLeaseValid(long term) {
+        return true;
+    }
+
+    @Override
+    public long leaderWaitNanos() {
+        return requireWired(parts).ratis().leader() == null
+                ? options.leaderPatience().toNanos()
+                : 0;
+    }
+
+    @Override
+    public long commitIndexTimeoutNanos() {
+        return options.electionTimeoutMin().toNanos();
+    }
+
+    // ---- reports from the state machine
+
+    @Override
+    public void applied(long index) {
+        requireWired(parts).applier().applied(index);
+    }
+
+    @Override
+    public void machineFailed(Throwable cause, long index) {
+        LOG.error("the machine failed at index {} and is rebuilt from its last snapshot", index, cause);
+    }
+
+    @Override
+    public void machineDistrusted() {}
+
+    @Override
+    public void machineRestarted(long appliedIndex, long told) {
+        inbox.post(() -> {
+            try {
+                RaftLog log =
+                        requireWired(parts).ratis().division().orElseThrow().getRaftLog();
+                requireWired(parts).applier().redeliver(appliedIndex, log);
+            } catch (IOException | RuntimeException e) {
+                failed.accept(e);
+            }
+        });
+    }
+
+    @Override
+    public void snapshotSaved(LogPosition position) {
+        requireWired(parts).snapshots().saved(position);
+    }
+
+    @Override
+    public void snapshotAbandoned(String reason) {
+        requireWired(parts).snapshots().abandoned(reason);
+    }
+
+    // ---- events of the log
+
+    @Override
+    public ClientRequest @Nullable [] committed(LogEntry entry, @Nullable ProposalEnvelope proposed) {
+        requireWired(parts).founder().committed(entry);
+        ClientRequest[] requests = requireWired(proposals).committed(entry.term(), proposed);
+        if (entry.term() != lastTerm) {
+            lastTerm = entry.term();
+            requireWired(proposals).onTermStarted(lastTerm);
+        }
+        if (LogEntryCodec.type(entry.payload()) == LogEntryCodec.CONFIGURATION) {
+            requireWired(parts).agreed().onCommitted(LogEntryCodec.configuration(entry.index(), entry.payload()));
+            inbox.post(() -> {});
+        }
+        requireWired(parts).snapshots().onLogGrown(entry.payload().length);
+        return requests;
+    }
+
+    @Override
+    public void onLeaderChanged(RaftPeerId leader) {
+        String address = RatisMemberId.of(leader).address();
+        requireWired(parts).machine().onLeaderChanged(address);
+        inbox.post(() -> elected.accept(address));
+        inbox.post(() -> configurationDirty = true);
+    }
+
+    @Override
+    public void onMembersChanged() {
+        inbox.post(() -> configurationDirty = true);
+    }
+
+    /** On the leader, writes a configuration entry if the members or settings differ from those in the log. */
+    private void writeConfigurationIfChanged() {
+        RatisServer server = requireWired(parts).ratis();
+        AgreedConfiguration agreed = requireWired(parts).agreed();
+        RaftConfiguration members = server.queryDivision(Division::getRaftConf).orElse(null);
+        if (members == null || !server.isLeaderReady()) {
+            // This node may be a new leader that is not ready yet; then try again later.
+            configurationDirty = server.isLeader();
+        } else if (afterBackup != null && !agreed.isMember()) {
+            if (requireWired(proposals).write(LogEntryCodec.commands(0, 0, List.of(afterBackup)))) {
+                afterBackup = null;
+            }
+        } else {
+            Configuration known = agreed.configuration();
+            Configuration next = agreed.nextConfiguration(members);
+            configurationDirty =
+                    !next.equals(known) && !requireWired(proposals).write(LogEntryCodec.configuration(0, next));
+        }
+        if (configurationDirty) {
+            thread.schedule(CONFIGURATION_RETRY_NANOS, () -> inbox.post(() -> {}));
+        }
+    }
+
+    @Override
+    public void failed(Throwable cause) {
+        failed.accept(cause);
+    }
+
+    @Override
+    public void onEntriesSkipped(Configuration configuration) {
+        requireWired(parts).agreed().onCommitted(configuration);
+        requireWired(proposals).onEntriesSkipped();
+    }
+
+    @Override
+    public String invited(InvitationHandler.Invitation invitation) {
+        return requireWired(parts)
+                .founder()
+                .invited(invitation, isLeader(), requireWired(parts).ratis().memberCount());
+    }
+
+    /** Proposes a no-op entry, unless another proposal is in flight. Thread-safe. */
+    void writeEmptyEntry() {
+        inbox.post(() -> requireWired(proposals).write(LogEntryCodec.noop(0)));
+    }
+
+    // ---- shutdown
+
+    /** Whether no client's command is in progress. May be called on any thread, but is approximate there. */
+    boolean isIdle() {
+        return requireWired(proposals).isIdle() && requireWired(reads).isIdle();
+    }
+
+    void stop() {
+        inbox.post(() -> {
+            requireWired(proposals).stop();
+            requireWired(reads).stop();
+        });
+    }
+}

@@ -1,0 +1,130 @@
+package dev.huck.engine.ratis;
+
+import dev.huck.raft.core.engine.ClientRequest;
+import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.EventThread;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.ratis.protocol.Message;
+
+/**
+ * Confirms with the leader that this node is up to date, with one ReadIndex request for all reads that have arrived
+ * since the previous request. Runs only on the event-loop thread.
+ */
+final class ReadIndexBatcher {
+    private static final long RETRY_NANOS = 20_000_000L;
+    private static final String TIMEOUT_ERROR =
+            "CLUSTERDOWN leadership could not be confirmed in time; nothing was read";
+
+    private final Environment environment;
+    private final EventThread thread;
+    private final Consumer<Runnable> eventLoop;
+    private final RatisServer ratis;
+    private final ReplicatedMachine machine;
+    private final long requestNanos;
+    private final long roundTimeoutNanos;
+    private List<QueuedRead> waiting = new ArrayList<>();
+    /** Whether the state machine has asked how up to date its state is. */
+    private boolean refreshWanted;
+
+    private long round;
+    private boolean inFlight;
+
+    private record QueuedRead(ClientRequest request, long deadline) {}
+
+    ReadIndexBatcher(
+            Environment environment,
+            EventThread thread,
+            Consumer<Runnable> eventLoop,
+            RatisServer ratis,
+            ReplicatedMachine machine,
+            long requestNanos,
+            long roundTimeoutNanos) {
+        this.environment = environment;
+        this.thread = thread;
+        this.eventLoop = eventLoop;
+        this.ratis = ratis;
+        this.machine = machine;
+        this.requestNanos = requestNanos;
+        this.roundTimeoutNanos = roundTimeoutNanos;
+    }
+
+    void add(ClientRequest read) {
+        waiting.add(new QueuedRead(read, environment.nanoTime() + requestNanos));
+    }
+
+    void refresh() {
+        refreshWanted = true;
+    }
+
+    boolean isIdle() {
+        return waiting.isEmpty() && !inFlight;
+    }
+
+    /** Sends a ReadIndex request, unless one is in flight. */
+    @SuppressWarnings("FutureReturnValueIgnored") // The callback handles the result.
+    void send() {
+        if (inFlight || (waiting.isEmpty() && !refreshWanted)) {
+            return;
+        }
+        inFlight = true;
+        long now = environment.nanoTime();
+        long number = ++round;
+        List<QueuedRead> asked = waiting;
+        waiting = new ArrayList<>();
+        boolean refresh = refreshWanted;
+        refreshWanted = false;
+        ratis.read()
+                .whenComplete((reply, failure) -> eventLoop.accept(() -> {
+                    if (number != round || !inFlight) {
+                        return; // This round has timed out, and its reads were queued again.
+                    }
+                    long index = failure == null && reply.isSuccess() ? confirmedIndex(reply.getMessage()) : 0;
+                    if (index > 0) {
+                        inFlight = false;
+                        machine.readReady(
+                                asked.stream().map(QueuedRead::request).toList(), index, 0);
+                        if (refresh) {
+                            machine.onCommitIndexConfirmed(index, now);
+                        }
+                    } else {
+                        thread.schedule(RETRY_NANOS, () -> eventLoop.accept(() -> retryRound(number, asked)));
+                    }
+                }));
+        thread.schedule(roundTimeoutNanos, () -> eventLoop.accept(() -> retryRound(number, asked)));
+    }
+
+    /**
+     * Returns the index that reads must wait for, or 0 if this node has no entry of the current term yet. In Ratis
+     * 3.3.0 a leader that is the only voter answers before it knows which entries earlier terms committed, so its index
+     * may be too low.
+     */
+    private long confirmedIndex(Message last) {
+        String[] position = last.getContent().toStringUtf8().split(" ");
+        return Long.parseLong(position[1]) == ratis.term() ? Long.parseLong(position[0]) : 0;
+    }
+
+    private void retryRound(long number, List<QueuedRead> asked) {
+        if (number != round || !inFlight) {
+            return;
+        }
+        inFlight = false;
+        long now = environment.nanoTime();
+        List<QueuedRead> late =
+                asked.stream().filter(each -> now - each.deadline > 0).toList();
+        waiting.addAll(
+                0, asked.stream().filter(each -> now - each.deadline <= 0).toList());
+        if (!late.isEmpty()) {
+            machine.fail(late.stream().map(QueuedRead::request).toList(), TIMEOUT_ERROR);
+        }
+    }
+
+    void stop() {
+        machine.fail(
+                waiting.stream().map(QueuedRead::request).toList(),
+                "CLUSTERDOWN the node is stopping; nothing was read");
+        waiting = new ArrayList<>();
+    }
+}

@@ -1,0 +1,182 @@
+package dev.huck.engine.ratis;
+
+import static dev.huck.engine.ratis.RatisTestNodes.TIMEOUT;
+import static dev.huck.engine.ratis.RatisTestNodes.assertRejected;
+import static dev.huck.engine.ratis.RatisTestNodes.changeMembers;
+import static dev.huck.engine.ratis.RatisTestNodes.sendCommand;
+import static dev.huck.engine.ratis.RatisTestNodes.voters;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.engine.ratis.RatisNodeTest.CounterState;
+import dev.huck.raft.api.HuckException.StartFailed;
+import dev.huck.raft.api.HuckException.Stopped;
+import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.Node;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Role;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests nodes that ask to join a cluster, and nodes that an operator adds. */
+@Tag("long")
+class RatisJoinTest {
+    @TempDir
+    Path folder;
+
+    private Options.Builder options(String id, String directory) {
+        return RatisTestNodes.options(folder.resolve(directory)).id(id).joinsIfInvited(true);
+    }
+
+    @Test
+    void nodeThatLostItsDiskJoinsOnlyAfterItsOldMembershipIsRemoved() throws Exception {
+        try (Node first = startMember(options("a", "a"))) {
+            // The second node is a learner, so that the first node keeps a majority without it.
+            Options.Builder lost = options("b", "lost").join(first.address()).learner(true);
+            startMember(lost).close();
+            Options.Builder again = lost.directory(folder.resolve("empty"));
+            assertRefused("id b", "b", again);
+            assertRefused("address " + again.build().address(), "b", again.id("c"));
+            assertEquals(List.of("a", "b"), ids(first));
+
+            changeMembers(first, MembershipChange.builder().remove("b"));
+            try (Node second = startMember(again.id("b"))) {
+                assertEquals(List.of("a", "b"), ids(second));
+            }
+        }
+    }
+
+    @Test
+    void refusedNodeJoinsWithAnotherIdAndExistingLearnerStaysALearner() throws Exception {
+        try (Node first = startMember(options("a", "a"));
+                Node learner =
+                        startMember(options("b", "b").join(first.address()).learner(true))) {
+            assertRefused("id a", "a", options("a", "c").join(learner.address()));
+            String unusedAddress = "127.0.0.1:"
+                    + FreeRatisPorts.next(); // The first address does not answer, so the node tries the second.
+            try (Node third = startMember(options("c", "c").join(unusedAddress + "," + learner.address()))) {
+                assertEquals(List.of("a", "b", "c"), ids(third));
+                assertEquals(2, voters(third));
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void stoppedLearnerDoesNotBlockJoinsAndCatchesUpAfterRestart() throws Exception {
+        try (Node first = startMember(options("a", "a"))) {
+            Options.Builder learner = options("b", "b").join(first.address()).learner(true);
+            startMember(learner).close();
+            try (Node third = startMember(options("c", "c").join(first.address()));
+                    Node back = Node.open(learner.build(), CounterState::machine)) {
+                assertEquals(List.of("a", "b", "c"), ids(third));
+                assertEquals(3, sendCommand(back, "count"));
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void nodesWithoutDataAbandonTheirOwnClustersWhenAdded() throws Exception {
+        try (Node first = startMember(options("a", "a"));
+                Node learner = addNode(first, options("b", "b").build(), MembershipChange.Builder::addLearner)) {
+            assertEquals(2, sendCommand(learner, "add"));
+            assertEquals(Role.LEARNER, learner.status().role());
+            try (Node voter = addNode(first, options("c", "c").build(), MembershipChange.Builder::addVoter)) {
+                assertEquals(3, sendCommand(voter, "add"));
+                assertEquals(List.of("a", "b", "c"), ids(voter));
+                assertEquals(2, voters(voter));
+                assertRejected(
+                        "add one at a time",
+                        first,
+                        MembershipChange.builder().remove("a").promote("b"));
+            }
+        }
+    }
+
+    /** Adds a node to a cluster, and reopens the node when the invitation stops it, as a server does. */
+    private static Node addNode(
+            Node at, Options options, BiFunction<MembershipChange.Builder, String, MembershipChange.Builder> step)
+            throws Exception {
+        FutureTask<Boolean> adding = new FutureTask<>(() -> {
+            changeMembers(at, step.apply(MembershipChange.builder(), options.address()));
+            return true;
+        });
+        try (Node alone = Node.open(options, CounterState::machine)) {
+            new Thread(adding).start();
+            Stopped end = assertTimeoutPreemptively(TIMEOUT, () -> assertThrows(Stopped.class, alone::awaitClose));
+            assertTrue(end.getMessage().startsWith("INVITED "), end.getMessage());
+        }
+        Node again = Node.open(options, CounterState::machine);
+        assertTrue(adding.get());
+        return again;
+    }
+
+    @Test
+    void nodeIsNotAddedIfItHasDataOrADuplicateIdOrIgnoresInvitations() throws Exception {
+        Options.Builder used = options("b", "b");
+        try (Node first = startMember(options("a", "a"));
+                Node duplicateId = Node.open(options("a", "c").build(), CounterState::machine);
+                Node embedded =
+                        Node.open(options("d", "d").joinsIfInvited(false).build(), CounterState::machine)) {
+            startMember(used).close();
+            try (Node again = Node.open(
+                    used.build(),
+                    CounterState::machine)) { // The restarted node has not yet replayed that write from its log.
+                assertRejected("belongs to another cluster, and keeps its data", first, add(again.address()));
+                assertEquals(1, sendCommand(again, "count"));
+            }
+            assertRejected("a member with id a exists", first, add(duplicateId.address()));
+            assertRejected("belongs to another cluster", first, add(embedded.address()));
+            assertRejected("ERR invalid address 'nonsense'", first, add("nonsense"));
+            assertEquals(List.of("a"), ids(first));
+        }
+    }
+
+    @Test
+    void errorNamesTheAddressAtWhichNoNodeAnswers() {
+        String unusedAddress = "127.0.0.1:" + FreeRatisPorts.next();
+        try (Node first = startMember(options("a", "a").joinTimeout(Duration.ofMillis(100)))) {
+            assertRejected("ERR no answer in time from " + unusedAddress, first, add(unusedAddress));
+            // No node is invited for a change that is refused for another reason.
+            assertRejected("peer is unknown", first, add(unusedAddress).remove("typo"));
+        }
+    }
+
+    private static MembershipChange.Builder add(String address) {
+        return MembershipChange.builder().addVoter(address);
+    }
+
+    /** Starts a node and sends it a write, which is answered only once the node is a member. */
+    private static Node startMember(Options.Builder options) {
+        Node node = Node.open(options.build(), CounterState::machine);
+        assertTrue(sendCommand(node, "add") > 0);
+        return node;
+    }
+
+    private static List<String> ids(Node node) {
+        return RatisTestNodes.members(node).stream()
+                .map(each -> each.id())
+                .sorted()
+                .toList();
+    }
+
+    private static void assertRefused(String shared, String member, Options.Builder options) {
+        try (Node node = Node.open(options.build(), CounterState::machine)) {
+            StartFailed refusal =
+                    assertTimeoutPreemptively(TIMEOUT, () -> assertThrows(StartFailed.class, node::awaitClose));
+            assertEquals(
+                    "ERR a member with " + shared + " exists, with another data directory: if that directory is lost,"
+                            + " run RAFTREMOVEPEER " + member + " first, then try again",
+                    refusal.getMessage());
+        }
+    }
+}

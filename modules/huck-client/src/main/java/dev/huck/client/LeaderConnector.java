@@ -1,0 +1,180 @@
+package dev.huck.client;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Result;
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
+import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.codec.StringCodec;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/** Finds the leader and connects to it. */
+final class LeaderConnector {
+    /**
+     * Read-only commands of the node itself. They are listed here because the ACL category {@code read} lacks some of
+     * them.
+     */
+    private static final Set<String> BUILT_IN_READ_COMMANDS =
+            Set.of("info", "ping", "raft|index", "raftleader", "raftpeers", "raftstate", "raftstats");
+
+    private final RedisClient lettuce;
+    private final NodeAddresses members;
+    private final Duration connectTimeout;
+    /**
+     * The address of the last failed connection attempt. Other nodes may still report that node as the leader for a
+     * while.
+     */
+    private volatile String unreachable = "";
+    /**
+     * The names of the read-only commands, from the cluster's command table; a subcommand is named as in
+     * {@code object|encoding}.
+     */
+    private volatile Set<String> readCommands = BUILT_IN_READ_COMMANDS;
+
+    LeaderConnector(RedisClient lettuce, List<RedisURI> seeds) {
+        this.lettuce = lettuce;
+        this.members = new NodeAddresses(seeds);
+        this.connectTimeout = seeds.get(0).getTimeout();
+    }
+
+    /** How long connecting may take, and how long a node may be silent before the client probes it. */
+    Duration connectTimeout() {
+        return connectTimeout;
+    }
+
+    /** Whether a command is read-only. False for commands that the nodes don't know. */
+    boolean isRead(Command command) {
+        String name = command.name();
+        return readCommands.contains(name)
+                || (command.count() > 0
+                        && readCommands.contains(name + "|" + command.string(0).toLowerCase(Locale.ROOT)));
+    }
+
+    /**
+     * Connects to the leader, or to another node if no leader is known or the leader is unreachable from this client.
+     *
+     * @param leader the leader's address as reported by a node; if that address is unreachable, the next attempt should
+     *     pass an empty value
+     * @param moved called with the new leader's address when the connected node transfers leadership
+     */
+    CompletionStage<NodeConnection> connect(Optional<String> leader, BiConsumer<NodeConnection, String> moved) {
+        if (leader.isPresent()) {
+            unreachable = "";
+            return open(leader.get()).thenCompose(connection -> initializeConnection(connection, moved));
+        }
+        return open(members.next()).thenCompose(first -> withTimeout(first, findOtherLeader(first))
+                .thenCompose(named -> named.isEmpty()
+                        ? CompletableFuture.completedFuture(first)
+                        : open(named.get())
+                                .handle((second, problem) ->
+                                        problem == null ? replaceConnection(first, second) : first))
+                .thenCompose(connection -> initializeConnection(connection, moved)));
+    }
+
+    private static NodeConnection replaceConnection(NodeConnection first, NodeConnection second) {
+        first.close();
+        return second;
+    }
+
+    /** Checks whether a node answers {@code PING} on a separate connection. */
+    CompletionStage<Boolean> isAlive(String address) {
+        return open(address)
+                .thenCompose(
+                        node -> withTimeout(node, node.send("PING")).whenComplete((reply, failure) -> node.close()))
+                .handle((reply, failure) -> failure == null);
+    }
+
+    private CompletionStage<NodeConnection> open(String address) {
+        return lettuce.connectAsync(ByteArrayCodec.INSTANCE, members.uri(address))
+                .toCompletableFuture()
+                .exceptionallyCompose(failure -> {
+                    unreachable = address;
+                    return CompletableFuture.failedFuture(ConnectFailures.wrap(address, failure));
+                })
+                .thenApply(connection -> new NodeConnection(connection, address));
+    }
+
+    /**
+     * Asks a node for the leader's address. The result is empty if the node itself leads, knows no leader, or reports
+     * the address that was last unreachable.
+     */
+    CompletionStage<Optional<String>> findOtherLeader(NodeConnection node) {
+        return node.send("RAFTLEADER").thenApply(reply -> Optional.of(text(reply))
+                .filter(to -> !to.isEmpty() && !to.equals(node.address()) && !to.equals(unreachable)));
+    }
+
+    /**
+     * Limits the wait for a reply on a new connection. On a timeout the node may be hanging, so the connection is
+     * closed and the result fails.
+     */
+    private <T> CompletionStage<T> withTimeout(NodeConnection node, CompletionStage<T> reply) {
+        return reply.toCompletableFuture()
+                .orTimeout(connectTimeout.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(value -> node.isOpen()
+                        ? CompletableFuture.completedFuture(value)
+                        : CompletableFuture.failedFuture(new IOException(node.address() + " closed the connection")))
+                .whenComplete((value, failure) -> {
+                    if (failure != null) {
+                        node.close();
+                    }
+                });
+    }
+
+    private static String text(Result result) {
+        return result instanceof Result.Bulk || result instanceof Result.Simple ? result.asString() : "";
+    }
+
+    /**
+     * Subscribes to leadership notifications, and fetches the members' addresses and the names of the read-only
+     * commands. The client also works if its user is not permitted to run these commands.
+     */
+    private CompletionStage<NodeConnection> initializeConnection(
+            NodeConnection node, BiConsumer<NodeConnection, String> moved) {
+        node.wire().addListener(message -> {
+            // The push message consists of MOVING, a sequence number, seconds and host:port.
+            List<Object> words = message.getContent(StringCodec.UTF8::decodeValue);
+            if (message.getType().equalsIgnoreCase("moving") && words.size() > 3 && words.get(3) instanceof String to) {
+                moved.accept(node, to);
+            }
+        });
+        node.send("CLIENT", "MAINT_NOTIFICATIONS", "ON", "moving-endpoint-type", "external-ip");
+        node.send("RAFTPEERS").thenAccept(this::learnPeers);
+        return withTimeout(node, node.send("COMMAND", "LIST", "FILTERBY", "ACLCAT", "read"))
+                .thenApply(names -> {
+                    if (names instanceof Result.Array array) {
+                        Set<String> all = new HashSet<>(BUILT_IN_READ_COMMANDS);
+                        array.elements().forEach(name -> all.add(text(name).toLowerCase(Locale.ROOT)));
+                        readCommands = Set.copyOf(all);
+                    }
+                    return node;
+                });
+    }
+
+    /** Stores the addresses from a {@code RAFTPEERS} reply, in which addresses and roles alternate. */
+    private void learnPeers(Result peers) {
+        if (peers instanceof Result.Array array) {
+            List<String> addresses = new ArrayList<>();
+            for (int i = 0; i < array.elements().size(); i += 2) {
+                addresses.add(text(array.elements().get(i)));
+            }
+            members.update(addresses);
+        }
+    }
+
+    /** Lists the seed addresses, for error messages. */
+    @Override
+    public String toString() {
+        return members.toString();
+    }
+}

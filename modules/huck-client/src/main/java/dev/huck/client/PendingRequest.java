@@ -1,0 +1,141 @@
+package dev.huck.client;
+
+import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Answer.Outcome;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.Result;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** A command, or a transaction of several commands, that the client has accepted and not yet completed. */
+final class PendingRequest {
+    /**
+     * Commands that change the state of a connection. The client rejects them, because it may reconnect at any time.
+     */
+    private static final Set<String> CONNECTION_COMMANDS = Set.of(
+            "auth",
+            "client reply",
+            "discard",
+            "exec",
+            "hello",
+            "monitor",
+            "multi",
+            "psubscribe",
+            "punsubscribe",
+            "quit",
+            "raft read",
+            "reset",
+            "ssubscribe",
+            "subscribe",
+            "sunsubscribe",
+            "unsubscribe",
+            "unwatch",
+            "watch");
+
+    /**
+     * Whether the caller blocks until the reply arrives. If so, no later command can depend on this request, so the
+     * request may be executed after commands that were sent later.
+     */
+    final boolean isSynchronous;
+
+    /** The answer to the latest attempt; null until that attempt is answered. */
+    @Nullable
+    Answer answer;
+
+    private final List<Command> commands;
+    private final boolean isTransaction;
+    private final ReadOptions options;
+    private final long deadline;
+    private final CompletableFuture<Answer> future = new CompletableFuture<>();
+
+    private PendingRequest(
+            List<Command> commands, boolean isTransaction, ReadOptions options, long deadline, boolean isSynchronous) {
+        this.commands = commands;
+        this.isTransaction = isTransaction;
+        this.options = options;
+        this.deadline = deadline;
+        this.isSynchronous = isSynchronous;
+    }
+
+    /**
+     * Creates a request for a single command.
+     *
+     * @param deadline when the request times out, on the scale of {@link System#nanoTime}
+     */
+    static PendingRequest of(Command command, ReadOptions options, long deadline, boolean isSynchronous) {
+        return new PendingRequest(List.of(command), false, options, deadline, isSynchronous);
+    }
+
+    /** Creates a request for a transaction, whose commands are executed all together or not at all. */
+    static PendingRequest transaction(List<Command> commands, long deadline) {
+        return new PendingRequest(List.copyOf(commands), true, ReadOptions.DEFAULT, deadline, false);
+    }
+
+    /** Returns an error if the request contains a command that this client does not support; otherwise empty. */
+    Optional<Answer> checkSupported() {
+        return commands.stream()
+                .filter(PendingRequest::changesConnectionState)
+                .findFirst()
+                .map(command -> ReplyClassifier.refused(
+                        new Result.Error("ERR " + command.name().toUpperCase(Locale.ROOT)
+                                + " applies to one connection, and this client may change connections: use transaction(),"
+                                + " read options, or a plain Redis client")));
+    }
+
+    private static boolean changesConnectionState(Command command) {
+        String name = command.name();
+        return CONNECTION_COMMANDS.contains(name)
+                || (command.count() > 0
+                        && CONNECTION_COMMANDS.contains(
+                                name + " " + command.string(0).toLowerCase(Locale.ROOT)));
+    }
+
+    CompletableFuture<Answer> future() {
+        return future;
+    }
+
+    CompletionStage<Answer> sendTo(NodeConnection node) {
+        return isTransaction ? node.transaction(commands) : node.ask(options, commands.get(0));
+    }
+
+    /** Whether all commands of this request are read-only. */
+    boolean isRead(Predicate<Command> reads) {
+        return commands.stream().allMatch(reads);
+    }
+
+    boolean isPastDeadline(long now) {
+        return now - deadline >= 0;
+    }
+
+    boolean isDone() {
+        return future.isDone();
+    }
+
+    /** Completes the request with the answer to its latest attempt. */
+    void finish(Predicate<Command> reads) {
+        finish(Objects.requireNonNull(answer), reads);
+    }
+
+    void complete(Answer last) {
+        future.complete(last);
+    }
+
+    /**
+     * Completes the request with an answer. For a read, an unknown outcome is reported as "not executed", because a
+     * read has no effect.
+     */
+    void finish(Answer last, Predicate<Command> reads) {
+        complete(
+                last.outcome() == Outcome.UNKNOWN && isRead(reads)
+                        ? ReplyClassifier.notExecuted("no reply in time")
+                        : last);
+    }
+}

@@ -1,0 +1,32 @@
+package dev.huck.log.tool;
+
+import dev.huck.raft.api.DirectoryInfo;
+import dev.huck.raft.api.NodeDirectory;
+import java.io.PrintWriter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Implements {@code huck-log info}, which summarises a node's directory or a backup file. */
+@Command(
+        name = "info",
+        description = {
+            "Shows the node's identity, term and vote, its log and snapshots, and the members of its cluster."
+                    + " Changes nothing.",
+            ""
+        },
+        mixinStandardHelpOptions = true)
+final class DirectoryInfoCommand extends NodeDirectoryCommand {
+    @Option(names = "--json", description = "print one JSON object instead; ids are hexadecimal")
+    private boolean json;
+
+    @Override
+    int run(NodeDirectory directory, PrintWriter out) {
+        DirectoryInfo info = directory.info();
+        if (json) {
+            out.println(JsonFormatter.of(info));
+        } else {
+            DirectoryInfoFormatter.lines(info).forEach(out::println);
+        }
+        return info.damages().isEmpty() ? HuckLog.EXIT_OK : HuckLog.EXIT_DAMAGED;
+    }
+}

@@ -1,0 +1,103 @@
+package dev.huck.log.tool;
+
+import dev.huck.raft.api.ConfigurationInfo;
+import dev.huck.raft.api.DirectoryInfo;
+import dev.huck.raft.api.MemberInfo;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+
+/** Formats the output of {@code huck-log info} as lines with a label and a value. */
+final class DirectoryInfoFormatter {
+    private final List<String> lines = new ArrayList<>();
+
+    private DirectoryInfoFormatter() {}
+
+    static List<String> lines(DirectoryInfo info) {
+        DirectoryInfoFormatter text = new DirectoryInfoFormatter();
+        if (Files.isRegularFile(info.directory())) {
+            text.line("backup", info.directory().toString());
+        } else {
+            text.line("directory", info.directory().toString());
+            info.identity()
+                    .ifPresentOrElse(identity -> text.identity(identity, info.members()), () -> text.line("node", "?"));
+            info.log().ifPresentOrElse(text::log, () -> text.line("log", "none"));
+        }
+        for (DirectoryInfo.SnapshotFile snapshot : info.snapshots()) {
+            text.line(
+                    "snapshot",
+                    "up to entry " + snapshot.index() + " of term " + snapshot.term() + ", "
+                            + TerminalFormatter.of(snapshot.time()) + ", " + size(snapshot.bytes()) + ", "
+                            + snapshot.name());
+        }
+        text.configuration(info.configuration(), info.members());
+        info.damages().forEach(damage -> text.line("damaged", TerminalFormatter.of(damage)));
+        return text.lines;
+    }
+
+    private void line(String label, String value) {
+        lines.add(String.format(Locale.ROOT, "%-14s %s", label, value));
+    }
+
+    private void identity(DirectoryInfo.Identity node, List<MemberInfo> members) {
+        line("node", node.id() + " at " + node.address());
+        line("store", Long.toHexString(node.storeId()) + ", incarnation " + node.incarnation());
+        line("cluster", node.clusterId() == 0 ? "none yet" : Long.toHexString(node.clusterId()));
+        line("term", Long.toString(node.term()));
+        line("vote", vote(node.vote(), members));
+        line("durability", node.durability().name().toLowerCase(Locale.ROOT));
+        line("clean", node.clean() ? "yes" : "no");
+        line("recovering", node.recovering());
+    }
+
+    private static String vote(long vote, List<MemberInfo> members) {
+        String store = Long.toHexString(vote);
+        return vote == 0
+                ? "none in this term"
+                : members.stream()
+                        .filter(member -> member.storeId() == vote)
+                        .map(member -> member.id() + " (store " + store + ")")
+                        .findFirst()
+                        .orElse("store " + store);
+    }
+
+    private void log(DirectoryInfo.Log log) {
+        line("backend", log.backend());
+        String entries = log.last() == 0 ? "no entries" : "entries " + log.first() + " to " + log.last();
+        String time = log.time().map(last -> ", " + TerminalFormatter.of(last)).orElse("");
+        line("log", entries + ", term " + log.term() + time + ", " + size(log.bytes()));
+        if (log.lastBefore() > 0) {
+            line("lost", "entries up to " + log.lastBefore() + " were damaged; the node gets them back when it runs");
+        }
+    }
+
+    private void configuration(ConfigurationInfo configuration, List<MemberInfo> members) {
+        if (members.isEmpty()) {
+            line("configuration", "none");
+            return;
+        }
+        String state = configuration.joint() ? ", joint" : configuration.planned() ? ", planned" : "";
+        line("configuration", "of entry " + configuration.index() + state);
+        for (MemberInfo member : members) {
+            line(
+                    "member",
+                    member.id() + " at " + member.address() + ", "
+                            + member.voting().name().toLowerCase(Locale.ROOT) + ", store "
+                            + Long.toHexString(member.storeId()));
+        }
+    }
+
+    private static String size(long bytes) {
+        if (bytes < 1024) {
+            return bytes + " bytes";
+        }
+        double size = bytes;
+        int unit = 0;
+        while (size >= 1024 && unit < 4) {
+            size /= 1024;
+            unit++;
+        }
+        return String.format(Locale.ROOT, "%.1f %cB", size, " KMGT".charAt(unit));
+    }
+}

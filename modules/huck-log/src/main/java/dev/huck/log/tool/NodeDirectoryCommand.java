@@ -1,0 +1,30 @@
+package dev.huck.log.tool;
+
+import dev.huck.raft.api.NodeDirectory;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** The base of all subcommands. It opens the node's directory that the command line names. */
+abstract class NodeDirectoryCommand implements Callable<Integer> {
+    @Parameters(
+            paramLabel = "DIR",
+            description = "the node's directory; the node must be stopped. For info and verify also a backup file")
+    private Path path = Path.of("");
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public final Integer call() {
+        try (NodeDirectory directory = NodeDirectory.open(path)) {
+            return run(directory, spec.commandLine().getOut());
+        }
+    }
+
+    /** Runs the command and returns its exit code. */
+    abstract int run(NodeDirectory directory, PrintWriter out);
+}

@@ -1,0 +1,94 @@
+package dev.huck.server;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.Charset;
+import java.nio.charset.CharsetDecoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/** Reads text files that settings name, tolerating the encodings and invisible characters that editors produce. */
+final class TextFileReader {
+    private TextFileReader() {}
+
+    /**
+     * Reads a secret from a file that must contain exactly one line.
+     *
+     * @throws UsageException if the file can't be read, its first line is empty, or it has more lines
+     */
+    static String firstLine(SettingValue file) {
+        String text = text(file);
+        String line = text.lines().findFirst().orElse("");
+        if (line.isBlank()) {
+            throw file.invalid("its first line is empty");
+        }
+        if (text.lines().skip(1).anyMatch(more -> !more.isBlank())) {
+            throw file.invalid("it has more than one line");
+        }
+        return line;
+    }
+
+    /**
+     * Reads a whole file as text.
+     *
+     * @throws UsageException if the file can't be read, or is not valid text
+     */
+    static String text(SettingValue file) {
+        byte[] bytes;
+        try {
+            bytes = Files.readAllBytes(Path.of(file.value()));
+        } catch (InvalidPathException | NoSuchFileException e) {
+            throw file.invalid("there is no such file");
+        } catch (IOException e) {
+            throw file.invalid("it can't be read: " + e.getMessage());
+        }
+        CharsetDecoder decoder = charset(bytes).newDecoder();
+        CharBuffer text = CharBuffer.allocate(bytes.length);
+        boolean isMalformed = decoder.decode(ByteBuffer.wrap(bytes), text, true).isError();
+        text.flip();
+        if (isMalformed) {
+            throw new UsageException(file.value() + ":" + (text + "|").lines().count()
+                    + ": this line is not valid UTF-8; save the file as UTF-8");
+        }
+        return text.toString().startsWith("\uFEFF") ? text.toString().substring(1) : text.toString();
+    }
+
+    /** Detects UTF-16 by its byte order mark or by a zero byte in the first character; otherwise assumes UTF-8. */
+    private static Charset charset(byte[] bytes) {
+        int first = bytes.length < 2 ? 0 : (bytes[0] & 0xff) << 8 | (bytes[1] & 0xff);
+        if (first == 0xfeff || (first > 0 && first < 0x100)) {
+            return StandardCharsets.UTF_16BE;
+        }
+        return first == 0xfffe || (first > 0 && (first & 0xff) == 0)
+                ? StandardCharsets.UTF_16LE
+                : StandardCharsets.UTF_8;
+    }
+
+    /**
+     * Strips white space and invisible characters from both ends of a line. Editors and web pages insert no-break and
+     * zero-width spaces into text.
+     */
+    static String trimmed(String line) {
+        int begin = 0;
+        int end = line.length();
+        while (begin < end && isBlank(line.charAt(begin))) {
+            begin++;
+        }
+        while (begin < end && isBlank(line.charAt(end - 1))) {
+            end--;
+        }
+        return line.substring(begin, end);
+    }
+
+    private static boolean isBlank(char letter) {
+        return Character.isWhitespace(letter)
+                || Character.isSpaceChar(letter)
+                || letter == '\uFEFF'
+                || letter == '\u200B'
+                || letter == '\u001A';
+    }
+}

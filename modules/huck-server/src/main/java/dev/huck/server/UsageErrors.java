@@ -1,0 +1,33 @@
+package dev.huck.server;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** Collects the errors in the settings, so that all of them are reported at once. */
+final class UsageErrors {
+    private final List<String> messages = new ArrayList<>();
+
+    void add(String message) {
+        messages.add(message);
+    }
+
+    /** Runs a validation step, and records its {@code UsageException} instead of propagating it. */
+    void collect(Runnable step) {
+        try {
+            step.run();
+        } catch (UsageException e) {
+            messages.add(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /**
+     * Throws the collected errors, if there are any.
+     *
+     * @throws UsageException with one line for each error
+     */
+    void throwIfAny() {
+        if (!messages.isEmpty()) {
+            throw new UsageException(String.join("\n", messages));
+        }
+    }
+}

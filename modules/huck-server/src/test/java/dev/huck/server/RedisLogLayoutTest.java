@@ -1,0 +1,42 @@
+package dev.huck.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RedisLogLayoutTest {
+
+    @ParameterizedTest
+    @CsvSource({"ERROR, #", "WARN, #", "INFO, *", "DEBUG, -", "TRACE, ."})
+    void logLineHasPidTimeLevelCharacterAndMessage(String level, String sign) {
+        String line = lineOf(Level.valueOf(level), "ready", null);
+        assertTrue(
+                line.matches(
+                        "\\d+ \\d\\d \\p{Alpha}{3} \\d{4} \\d\\d:\\d\\d:\\d\\d\\.\\d{3} \\Q" + sign + "\\E ready\n"),
+                line);
+    }
+
+    @Test
+    void lineBreakInAMessageCannotForgeALogLine() {
+        assertEquals(1, lineOf(Level.INFO, "a\r\nb", null).lines().count());
+    }
+
+    @Test
+    void loggedExceptionIsFollowedByItsStackTrace() {
+        String text = lineOf(Level.WARN, "it broke", new IllegalStateException("why"));
+        assertTrue(text.contains("java.lang.IllegalStateException: why"), text);
+        assertTrue(text.contains(getClass().getSimpleName()), text);
+    }
+
+    private static String lineOf(Level level, String message, Throwable thrown) {
+        LoggerContext context = new LoggerContext();
+        return new RedisLogLayout()
+                .doLayout(new LoggingEvent("", context.getLogger("test"), level, message, thrown, new Object[0]));
+    }
+}

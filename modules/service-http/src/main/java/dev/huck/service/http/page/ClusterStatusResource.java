@@ -1,0 +1,189 @@
+package dev.huck.service.http.page;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.NodeEvent.RoleChanged;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.PastEvent;
+import dev.huck.service.http.Request;
+import dev.huck.service.http.Resource;
+import dev.huck.service.http.Response;
+import dev.huck.service.http.page.MemberReportCache.ReceivedReport;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Serves the data of the status page as JSON. {@code ?after=N} omits the events up to number N, and {@code ?rights}
+ * adds the actions that the user may perform.
+ */
+final class ClusterStatusResource implements Resource {
+    private static final JsonFactory JSON = new JsonFactory();
+
+    private final MemberReportCache reports;
+
+    ClusterStatusResource(MemberReportCache reports) {
+        this.reports = reports;
+    }
+
+    @Override
+    public Set<String> methods() {
+        return Set.of("GET", "OPTIONS");
+    }
+
+    @Override
+    public boolean changes(String method) {
+        return false;
+    }
+
+    @Override
+    public boolean isOpen() {
+        return true;
+    }
+
+    @Override
+    public CompletionStage<Response> answer(Request request) {
+        if (request.method().equals("OPTIONS")) {
+            // A browser sends this CORS preflight request before it sends a password to another member.
+            return respond(
+                    request,
+                    Response.empty(204)
+                            .with("access-control-allow-headers", "authorization")
+                            .with("access-control-max-age", "600"));
+        }
+        if (!request.mayWatch()) {
+            // WWW-Authenticate is omitted, so that the page shows its own login form and the browser shows no dialog.
+            return respond(request, Response.text(401, "this needs a user who may run INFO, and the password"));
+        }
+        List<MemberInfo> members = request.node().status().members();
+        return reports.refresh(members)
+                .thenApply(refreshed ->
+                        CorsPolicy.allow(request, Response.of(200, "application/json", statusJson(request))));
+    }
+
+    private static CompletionStage<Response> respond(Request request, Response response) {
+        return CompletableFuture.completedFuture(CorsPolicy.allow(request, response));
+    }
+
+    private String statusJson(Request request) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = JSON.createGenerator(text)) {
+            writeCluster(json, request);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text.toString();
+    }
+
+    private void writeCluster(JsonGenerator json, Request request) throws IOException {
+        NodeStatus status = request.node().status();
+        json.writeStartObject();
+        json.writeStringField("node", request.node().address());
+        json.writeNumberField("time", System.currentTimeMillis());
+        json.writeStringField("role", lowerCaseName(status.role()));
+        json.writeNumberField("term", status.term());
+        json.writeStringField("leader", status.leader().orElse(""));
+        json.writeBooleanField(
+                "changing",
+                status.configuration().joint() || status.configuration().planned());
+        json.writeArrayFieldStart("members");
+        for (MemberInfo member : status.members()) {
+            writeMember(json, member, status);
+        }
+        json.writeEndArray();
+        if (request.query("rights").isPresent()) {
+            json.writeArrayFieldStart("may");
+            for (AdminAction change : AdminAction.values()) {
+                if (request.may(change.command("anybody"))) {
+                    json.writeStartObject();
+                    json.writeStringField("change", lowerCaseName(change));
+                    json.writeEndObject();
+                }
+            }
+            json.writeEndArray();
+        }
+        long after = request.query("after")
+                .map(ClusterStatusResource::parseEventNumber)
+                .orElse(0L);
+        List<PastEvent> past = request.node().pastEvents();
+        json.writeNumberField(
+                "newest", past.isEmpty() ? 0 : past.get(past.size() - 1).number());
+        json.writeArrayFieldStart("events");
+        for (PastEvent event : past) {
+            if (event.number() > after) {
+                writeEvent(json, event);
+            }
+        }
+        json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    /**
+     * Parses the number of the last event that the page has seen. An invalid number counts as 0, so all events are
+     * sent.
+     */
+    private static long parseEventNumber(String text) {
+        try {
+            return Long.parseLong(text);
+        } catch (NumberFormatException e) {
+            return 0;
+        }
+    }
+
+    private void writeMember(JsonGenerator json, MemberInfo member, NodeStatus status) throws IOException {
+        json.writeStartObject();
+        json.writeStringField("address", member.address());
+        json.writeStringField("id", member.id());
+        json.writeStringField("voting", lowerCaseName(member.voting()));
+        ReceivedReport received = reports.latest(member.address());
+        if (received != null) {
+            json.writeStringField("role", lowerCaseName(received.report().role()));
+            json.writeNumberField(
+                    "heard", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - received.receivedAtNanos()));
+            json.writeNumberField("answer_nanos", received.roundTripNanos());
+            for (Map.Entry<String, Long> figure : received.report().figures().entrySet()) {
+                String name = figure.getKey();
+                // Store ids become addresses: an id means nothing to a reader, and JavaScript would round it.
+                if (name.equals("leader") || name.equals("vote")) {
+                    json.writeStringField(name, address(figure.getValue(), status));
+                } else {
+                    json.writeNumberField(name, figure.getValue());
+                }
+            }
+        }
+        json.writeEndObject();
+    }
+
+    private static String address(long store, NodeStatus status) {
+        return status.members().stream()
+                .filter(member -> member.storeId() == store)
+                .map(MemberInfo::address)
+                .findFirst()
+                .orElse("");
+    }
+
+    private static void writeEvent(JsonGenerator json, PastEvent past) throws IOException {
+        json.writeStartObject();
+        json.writeNumberField("number", past.number());
+        json.writeNumberField("time", past.time().toEpochMilli());
+        json.writeStringField("text", NodeEventFormatter.of(past.event()));
+        json.writeBooleanField("bad", NodeEventFormatter.needsAttention(past.event()));
+        if (past.event() instanceof RoleChanged changed) {
+            json.writeNumberField("term", changed.term());
+            json.writeStringField("leader", changed.leader().orElse(""));
+        }
+        json.writeEndObject();
+    }
+
+    private static String lowerCaseName(Enum<?> value) {
+        return value.name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,131 @@
+package dev.huck.service.http.server;
+
+import dev.huck.raft.api.Node;
+import dev.huck.service.http.Resource;
+import dev.huck.service.http.ResourceProvider;
+import dev.huck.service.http.Response;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceConfigurationError;
+import java.util.ServiceLoader;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Routes each request to the resource for its path and method. */
+final class HttpRouter {
+    private static final Logger log = LoggerFactory.getLogger(HttpRouter.class);
+    private static final String WILDCARD_SUFFIX = "/*";
+
+    /** The resources, ordered by descending path length, so that the longest match wins. */
+    private final List<Map.Entry<String, Resource>> byPath;
+
+    /**
+     * Creates the routing table.
+     *
+     * @param byPath the resources by path, in the format of {@link ResourceProvider#open}
+     */
+    HttpRouter(Map<String, Resource> byPath) {
+        this.byPath = byPath.entrySet().stream()
+                .sorted(Comparator.comparing((Map.Entry<String, Resource> each) ->
+                                -each.getKey().length())
+                        .thenComparing(Map.Entry::getKey))
+                .toList();
+    }
+
+    /**
+     * Loads the resources of all providers. A provider that fails is logged, and the other providers are still served.
+     */
+    static HttpRouter of(Node node) {
+        Map<String, Resource> all = new TreeMap<>();
+        for (ServiceLoader.Provider<ResourceProvider> each : providers()) {
+            try {
+                each.get().open(node).forEach((path, resource) -> {
+                    if (all.putIfAbsent(path, resource) != null) {
+                        log.error(
+                                "{} is not served by {}: another module has it",
+                                path,
+                                each.type().getName());
+                    }
+                });
+            } catch (RuntimeException | ServiceConfigurationError | LinkageError e) {
+                log.error("the resources of {} can't be served", each.type().getName(), e);
+            }
+        }
+        return new HttpRouter(all);
+    }
+
+    private static List<ServiceLoader.Provider<ResourceProvider>> providers() {
+        // If the application has its own module layer, that layer finds more providers than the class loader.
+        ModuleLayer layer = HttpRouter.class.getModule().getLayer();
+        ServiceLoader<ResourceProvider> loader = layer == null || layer == ModuleLayer.boot()
+                ? ServiceLoader.load(ResourceProvider.class, HttpRouter.class.getClassLoader())
+                : ServiceLoader.load(layer, ResourceProvider.class);
+        List<ServiceLoader.Provider<ResourceProvider>> found =
+                new ArrayList<>(loader.stream().toList());
+        found.sort(Comparator.comparing(each -> each.type().getName()));
+        return found;
+    }
+
+    /** Returns the route to the matching resource, or to a fixed response for an unknown path or method. */
+    Route route(String method, String path) {
+        for (Map.Entry<String, Resource> each : byPath) {
+            String own = each.getKey();
+            int end = own.endsWith(WILDCARD_SUFFIX) ? own.length() - WILDCARD_SUFFIX.length() : own.length();
+            boolean isBelow = end < own.length() && path.length() > end && path.charAt(end) == '/';
+            if (path.startsWith(own.substring(0, end)) && (path.length() == end || isBelow)) {
+                return new Route(forMethod(each.getValue(), method), path.substring(end));
+            }
+        }
+        String known = byPath.stream().map(Map.Entry::getKey).sorted().collect(Collectors.joining(", "));
+        return new Route(fixedResponse(Response.text(404, "there is nothing here; try " + known)), "");
+    }
+
+    private static Resource forMethod(Resource resource, String method) {
+        boolean isHead = method.equals("HEAD");
+        String like = isHead ? "GET" : method;
+        if (resource.methods().contains(like) && !(isHead && resource.changes(like))) {
+            return resource;
+        }
+        List<String> allowed = new ArrayList<>(resource.methods());
+        if (allowed.contains("GET") && !resource.changes("GET")) {
+            allowed.add(allowed.indexOf("GET") + 1, "HEAD");
+        }
+        allowed.add("OPTIONS");
+        String all = String.join(", ", allowed);
+        return fixedResponse(
+                (method.equals("OPTIONS") ? Response.empty(204) : Response.text(405, "this resource only takes " + all))
+                        .with("allow", all));
+    }
+
+    private static Resource fixedResponse(Response response) {
+        return new Resource() {
+            @Override
+            public CompletableFuture<Response> answer(dev.huck.service.http.Request request) {
+                return CompletableFuture.completedFuture(response);
+            }
+
+            @Override
+            public boolean isOpen() {
+                return true;
+            }
+
+            @Override
+            public boolean changes(String method) {
+                return false;
+            }
+        };
+    }
+
+    /**
+     * The result of routing a request.
+     *
+     * @param resource the resource that handles the request
+     * @param below the part of the request's path after the resource's own path
+     */
+    record Route(Resource resource, String below) {}
+}

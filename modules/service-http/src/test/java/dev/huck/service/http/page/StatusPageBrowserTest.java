@@ -1,0 +1,240 @@
+package dev.huck.service.http.page;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.testkit.cluster.TestCluster;
+import java.io.DataInput;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.openqa.selenium.Keys;
+
+/** Tests the status page of a real cluster in a real browser. Saves screenshots in {@code target/page}. */
+@Tag("ci")
+class StatusPageBrowserTest {
+    private static final String MARKUP = "<img/src=x/onerror=document.title='hit'>";
+    private static final Path SCREENSHOTS = Path.of("target", "page");
+    private static final int MAX_PAGE_BYTES = 100 << 10;
+
+    private int nodeCount;
+    private String password = "";
+
+    /** The browser can starve the nodes of CPU time, so the timeout is long unless a test needs an election. */
+    private Duration electionTimeout = Duration.ofSeconds(20);
+
+    private final TestCluster cluster = TestCluster.of(3, NoOpMachine::new).options(each -> {
+        each.backend("memory").id(nodeCount++ == 2 ? MARKUP : "node" + nodeCount);
+        each.electionTimeoutMin(electionTimeout).electionTimeoutMax(electionTimeout.multipliedBy(2));
+        if (!password.isEmpty()) {
+            each.password(password);
+        }
+    });
+
+    private HeadlessBrowser browser;
+    private boolean isRunning;
+
+    /** A state machine that accepts a write command and stores nothing. */
+    private static final class NoOpMachine implements Machine {
+        private final CommandTable table = CommandTable.builder()
+                .write("add", Arity.atLeast(0), (context, command, reply) -> reply.ok())
+                .build();
+
+        @Override
+        public CommandTable commands() {
+            return table;
+        }
+
+        @Override
+        public void command(Applier applier, Command command) {
+            table.dispatch(applier, command);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(DataInput in) {}
+    }
+
+    @BeforeAll
+    static void findBrowser() {
+        assumeTrue(HeadlessBrowser.isInstalled(), "chromium or chromedriver is not installed");
+    }
+
+    private void start() throws IOException {
+        cluster.start();
+        isRunning = true;
+        browser = new HeadlessBrowser();
+    }
+
+    @AfterEach
+    void stop() {
+        if (browser != null) {
+            browser.close();
+        }
+        stopCluster();
+    }
+
+    /** Kills the nodes, because a leader that is closed gracefully may wait an election timeout for a successor. */
+    private void stopCluster() {
+        for (int number = 0; isRunning && number < 3; number++) {
+            cluster.kill(number);
+        }
+        isRunning = false;
+        cluster.close();
+    }
+
+    private String address(int number) {
+        return cluster.node(number).address();
+    }
+
+    private void open(int number) {
+        browser.open("http://" + address(number) + "/");
+    }
+
+    @Test
+    void pageFitsEveryScreenAndItsSizeBudgetAndLoadsNothingExternal() throws IOException {
+        start();
+        for (int i = 0; i < 300; i++) {
+            cluster.send("add", i);
+        }
+        browser.emulateScreen(1200, 1100, false);
+        open(cluster.leader());
+        browser.awaitText("#headline", address(cluster.leader()) + " is the leader");
+        browser.awaitText("#detail", "all 3 members are responding");
+        browser.awaitText("#members", "this node");
+        assertEquals("3", browser.evaluate("document.querySelectorAll('#members tbody tr').length"));
+        for (boolean isDark : new boolean[] {false, true}) {
+            for (int width : new int[] {1200, 360}) {
+                browser.emulateScreen(width, width == 360 ? 1500 : 1100, isDark);
+                browser.saveScreenshot(SCREENSHOTS.resolve((isDark ? "dark-" : "light-") + width + ".png"));
+                assertEquals("true", browser.evaluate("document.documentElement.scrollWidth <= innerWidth"));
+            }
+        }
+        String files = "[...performance.getEntries()].filter(each => each.name.startsWith('http'))";
+        assertEquals("true", browser.evaluate(files + ".every(each => each.name.startsWith(location.origin))"));
+        int size = Integer.parseInt(browser.evaluate(files + ".filter(each => !each.name.includes('/page/cluster'))"
+                + ".reduce((sum, each) => sum + each.decodedBodySize, 0)"));
+        assertTrue(size > 10_000 && size < MAX_PAGE_BYTES, "the page has " + size + " bytes");
+        assertEquals(List.of(), browser.consoleErrors());
+    }
+
+    @Test
+    void userSuppliedMarkupIsShownAsPlainText() throws IOException {
+        start();
+        open((cluster.leader() + 1) % 3);
+        browser.awaitText("#members", MARKUP);
+        browser.awaitText("#add", "Add");
+        browser.click("#add");
+        browser.evaluate("document.querySelector('#address').value = \"no" + MARKUP + "\"");
+        browser.click("#choices button");
+        browser.awaitText("#outcome", "Not done: ERR invalid address 'no" + MARKUP);
+        assertEquals("0", browser.evaluate("document.querySelectorAll('main img, dialog img').length"));
+        assertTrue(browser.evaluate("document.title").endsWith("Huck"));
+        assertEquals(List.of(), browser.consoleErrors());
+    }
+
+    @Test
+    void pageFailsOverToOtherMembersAndReportsWhenNoneResponds() throws IOException {
+        electionTimeout = Duration.ofSeconds(1);
+        start();
+        browser.emulateScreen(1200, 1100, false);
+        int first = cluster.leader();
+        open(first);
+        browser.awaitText("#detail", "all 3 members are responding");
+        String gone = address(first);
+        cluster.kill(first);
+        browser.awaitText("#notice", gone + " is not responding");
+        HeadlessBrowser.await("the next leader's name", () -> browser.text("#headline")
+                .contains(address(cluster.leader()) + " is the leader"));
+        browser.awaitText("#detail", "not responding");
+        browser.awaitText("#members", "is not responding");
+
+        cluster.killLeader();
+        browser.awaitText("#headline", "No leader");
+        browser.awaitText("#members", "candidate");
+        browser.saveScreenshot(SCREENSHOTS.resolve("election-light-1200.png"));
+        browser.emulateScreen(360, 1500, true);
+        browser.saveScreenshot(SCREENSHOTS.resolve("election-dark-360.png"));
+
+        stopCluster();
+        browser.awaitText("#notice", "No member is responding");
+        browser.saveScreenshot(SCREENSHOTS.resolve("gone.png"));
+    }
+
+    private void logIn(String user, String secret) {
+        browser.evaluate("document.querySelector('#user').value = '" + user + "'");
+        browser.evaluate("document.querySelector('#password').value = '" + secret + "'");
+        browser.click("#login button");
+    }
+
+    @Test
+    void readOnlyUserCanLogInAndSeesNoAdminControls() throws IOException {
+        password = "a long one";
+        electionTimeout = Duration.ofSeconds(1);
+        start();
+        cluster.send("acl", "setuser", "watcher", "on", ">another", "+info");
+        int first = cluster.leader();
+        open(first);
+        browser.awaitText("#login", "Password");
+        assertEquals("", browser.text("#cluster"));
+        browser.saveScreenshot(SCREENSHOTS.resolve("login.png"));
+        logIn("watcher", "wrong");
+        browser.awaitText("#refused", "Login refused");
+        logIn("watcher", "another");
+        browser.awaitText("#detail", "all 3 members are responding");
+        assertEquals("", browser.text("#add") + browser.text("#members button"));
+
+        String gone = address(first);
+        cluster.kill(first);
+        browser.awaitText("#notice", gone + " is not responding");
+        browser.awaitText("#headline", "is the leader");
+        browser.click("#leave");
+        browser.awaitText("#login", "Password");
+    }
+
+    @Test
+    void leadershipCanBeTransferredByKeyboardOnAFollowersPage() throws IOException {
+        start();
+        int first = cluster.leader();
+        open((first + 2) % 3);
+        String other = address((first + 1) % 3);
+        browser.awaitText("#members", "Manage");
+        HeadlessBrowser.await("the button of " + other, () -> {
+            browser.press(Keys.TAB);
+            return browser.evaluate("document.activeElement.getAttribute('aria-label')")
+                    .equals("Manage " + other);
+        });
+        browser.press(Keys.ENTER);
+        browser.awaitText("#choices", "Transfer leadership");
+        browser.saveScreenshot(SCREENSHOTS.resolve("change.png"));
+        HeadlessBrowser.await("the button", () -> {
+            browser.press(Keys.TAB);
+            return browser.evaluate("document.activeElement.innerText").equals("Transfer leadership");
+        });
+        browser.press(Keys.ENTER);
+        browser.awaitText("#outcome", "Done");
+        browser.press(Keys.ESCAPE);
+        HeadlessBrowser.await("the dialog to close", () -> browser.evaluate("document.querySelector('#change').open")
+                .equals("false"));
+        HeadlessBrowser.await(
+                "the focus to return", () -> browser.evaluate("document.activeElement.getAttribute('aria-label')")
+                        .equals("Manage " + other));
+        browser.awaitText("#headline", other + " is the leader");
+    }
+}

@@ -1,0 +1,171 @@
+package dev.huck.raft.core.consensus;
+
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.ConfigurationHistory;
+import dev.huck.raft.core.model.cluster.ConsensusLimits;
+import dev.huck.raft.core.model.cluster.DataLossCause;
+import dev.huck.raft.core.model.cluster.HardState;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.entry.SalvagedTail;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds a consensus core from a node's persistent state: the hard state, the newest snapshot, then every entry after
+ * the log's base, in order.
+ */
+public final class RaftStateLoader {
+    private final long storeId;
+    private final HardState hardState;
+    private final LogPosition snapshot;
+    private final RaftLog log;
+    private final ConfigurationHistory configurations;
+    private long stampEnd;
+    private DataLossCause loss = DataLossCause.NONE;
+    private @Nullable SalvagedTail salvagedTail;
+
+    /** What a starting node does with its log, given how the log relates to the newest snapshot. */
+    public enum LogStartupAction {
+        /** The log and the snapshot are consistent: use both. */
+        USE,
+        /**
+         * The log ends before the snapshot or contradicts it, because an installation was interrupted. Reset the log to
+         * the snapshot.
+         */
+        RESET_LOG,
+        /** Entries between snapshot and log are missing: treat the log as damaged. */
+        GAP
+    }
+
+    /**
+     * Begins loading with the hard state and the newest snapshot.
+     *
+     * @param storeId this node's store
+     * @param hardState term and vote; (0, 0) for a new node
+     * @param snapshot what the newest snapshot covers; {@link LogPosition#START} for none
+     * @param configuration the newest snapshot's configuration; {@link Configuration#EMPTY} for none
+     * @param stamp the newest snapshot's timestamp
+     * @param base the log's base
+     * @param limits the core's size limits
+     */
+    public RaftStateLoader(
+            long storeId,
+            HardState hardState,
+            LogPosition snapshot,
+            Configuration configuration,
+            long stamp,
+            LogPosition base,
+            ConsensusLimits limits) {
+        this.storeId = storeId;
+        this.hardState = hardState;
+        this.snapshot = snapshot;
+        this.log = new RaftLog(base, limits.cacheBytes());
+        this.configurations = new ConfigurationHistory(configuration);
+        this.stampEnd = stamp;
+    }
+
+    /**
+     * Decides what a starting node does with its log, by comparing the log with the newest snapshot.
+     *
+     * @param base the log's base
+     * @param last the log's last entry
+     * @param termAtSnapshot the log's term at the snapshot's index; 0 if it has no entry there
+     * @param snapshot what the snapshot covers; {@link LogPosition#START} for none
+     * @return what to do
+     */
+    public static LogStartupAction decide(
+            LogPosition base, LogPosition last, long termAtSnapshot, LogPosition snapshot) {
+        if (snapshot.index() < base.index()) {
+            return LogStartupAction.GAP;
+        }
+        if (snapshot.index() > last.index() || (snapshot.index() > 0 && termAtSnapshot != snapshot.term())) {
+            return LogStartupAction.RESET_LOG;
+        }
+        return LogStartupAction.USE;
+    }
+
+    /**
+     * Marks this node as recovering, because it may have lost entries that it acknowledged.
+     *
+     * @param cause the cause of the possible loss
+     */
+    public void markRecovering(DataLossCause cause) {
+        loss = cause;
+    }
+
+    DataLossCause loss() {
+        return loss;
+    }
+
+    /**
+     * Records that the log was truncated at its first damaged entry.
+     *
+     * @param tail what is known of the entries after the truncation point
+     */
+    public void setSalvagedTail(SalvagedTail tail) {
+        salvagedTail = tail;
+    }
+
+    @Nullable
+    SalvagedTail salvagedTail() {
+        return salvagedTail;
+    }
+
+    /**
+     * Loads the next entry of the log.
+     *
+     * @param entry the entry after the one loaded last
+     */
+    public void load(LogEntry entry) {
+        log.load(entry);
+        stampEnd = Math.max(stampEnd, LogEntryCodec.stampEnd(entry.payload()));
+        if (LogEntryCodec.type(entry.payload()) == LogEntryCodec.CONFIGURATION) {
+            Configuration configuration = LogEntryCodec.configuration(entry.index(), entry.payload());
+            if (configuration.index() > configurations.current().index()) {
+                configurations.append(configuration);
+            }
+        }
+    }
+
+    /**
+     * Creates the consensus core from the loaded state.
+     *
+     * @param limits the core's size limits
+     * @param random the source of random election timeouts
+     * @param now monotonic nanoseconds
+     * @return the core
+     */
+    public Raft start(ConsensusLimits limits, RandomGenerator random, long now) {
+        if (log.last().term() > hardState.term()) {
+            throw new AssertionError("the log ends in term " + log.last().term() + " beyond the node's term "
+                    + hardState.term() + ": term and vote are lost");
+        }
+        return new Raft(this, limits, random, now);
+    }
+
+    long storeId() {
+        return storeId;
+    }
+
+    HardState hardState() {
+        return hardState;
+    }
+
+    LogPosition snapshot() {
+        return snapshot;
+    }
+
+    RaftLog log() {
+        return log;
+    }
+
+    ConfigurationHistory configurations() {
+        return configurations;
+    }
+
+    long stampEnd() {
+        return stampEnd;
+    }
+}

@@ -1,0 +1,45 @@
+package dev.huck.raft.core.consensus.invariant;
+
+import dev.huck.raft.api.spi.LogEntry;
+
+/**
+ * Checks that no node truncates a committed entry from the end of its log, which is never needed because every later
+ * leader has that entry (Raft §5.4).
+ */
+public final class CommittedTruncationCheck {
+    private final ViolationReporter report;
+    private final CommittedLog committed;
+
+    public CommittedTruncationCheck(ViolationReporter report, CommittedLog committed) {
+        this.report = report;
+        this.committed = committed;
+    }
+
+    /**
+     * Reports a violation if an entry that a node discards is committed.
+     *
+     * @param entry the entry
+     */
+    public void dropped(LogEntry entry) {
+        if (entry.index() <= committed.last() && committed.term(entry.index()) == entry.term()) {
+            report.violated(
+                    "committed entries stay",
+                    "committed entry " + entry.index() + " of term " + entry.term() + " is dropped by a node");
+        }
+    }
+
+    /**
+     * Reports a violation if a node truncates its log at or before a committed entry.
+     *
+     * @param core the node's consensus core
+     * @param from index of the first truncated entry
+     */
+    public void truncated(ConsensusView core, long from) {
+        if (from <= committed.last()) {
+            report.violated(
+                    "committed entries stay",
+                    "store " + core.storeId() + " drops the entries after " + (from - 1) + ", although it knows that "
+                            + committed.last() + " is committed");
+        }
+    }
+}

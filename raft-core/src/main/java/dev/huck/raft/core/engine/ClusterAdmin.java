@@ -1,0 +1,90 @@
+package dev.huck.raft.core.engine;
+
+import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Role;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The administrative operations and status of a node and its cluster, used by admin commands and by the embedding
+ * application. Thread-safe; never blocks.
+ */
+public interface ClusterAdmin {
+    /** The error message for an id or address that belongs to no member. */
+    String UNKNOWN_PEER = "peer is unknown";
+
+    /**
+     * Changes the cluster's membership; see {@link dev.huck.raft.api.Node#changeMembers}.
+     *
+     * @return a future that completes when the change is committed
+     */
+    CompletionStage<Void> changeMembers(MembershipChange change);
+
+    /**
+     * Transfers leadership to another voter; see {@link dev.huck.raft.api.Node#transferLeadership(String)}.
+     *
+     * @param idOrAddress the voter that should become leader; empty for the most up-to-date voter
+     * @return a future that completes when that voter is the leader
+     */
+    CompletionStage<Void> transferLeadership(String idOrAddress);
+
+    /**
+     * Takes a snapshot of the state machine; see {@link dev.huck.raft.api.Node#snapshot}.
+     *
+     * @return a future that completes when the snapshot is durable
+     */
+    CompletionStage<Long> snapshot();
+
+    /**
+     * Compacts the log; see {@link dev.huck.raft.api.Node#shrinkLog}.
+     *
+     * @return a future that completes when the log is compacted
+     */
+    CompletionStage<Void> shrinkLog();
+
+    /** Returns the node's current status. */
+    NodeStatus status();
+
+    /**
+     * Whether this node is the leader and has not heard from the member for the maximum election timeout. Thread-safe.
+     *
+     * @param member the member's store id
+     */
+    boolean isUnresponsive(long member);
+
+    /** Whether this node was asked to shut down. A stopping node serves its clients until they have disconnected. */
+    default boolean isStopping() {
+        return false;
+    }
+
+    /**
+     * Describes the nodes that this node is waiting for before it can bootstrap a cluster.
+     *
+     * @return a text for operators; empty if this node is not waiting for other nodes
+     */
+    default String bootstrapStatus() {
+        return "";
+    }
+
+    /** Returns the node's counters; see {@link dev.huck.raft.api.Node#metrics}. */
+    Map<String, Long> metrics();
+
+    /** Returns the node's metrics, sorted by name, for {@code RAFTSTATS}. */
+    Map<String, String> stats();
+
+    /** Returns the address and self-reported state of every member, sorted by address, for {@code RAFTPEERS}. */
+    CompletionStage<List<Map.Entry<String, String>>> peers();
+
+    /** Returns the name of a Raft role as the Go library Finn spells it in replies. */
+    static String roleName(Role role) {
+        return switch (role) {
+            case FOLLOWER -> "Follower";
+            case CANDIDATE -> "Candidate";
+            case LEADER -> "Leader";
+            case LEARNER -> "Learner";
+            case SHUTDOWN -> "Shutdown";
+        };
+    }
+}

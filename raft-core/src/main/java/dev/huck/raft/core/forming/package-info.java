@@ -1,2 +1,0 @@
-/** Cluster bootstrap: nodes that start with empty directories discover each other and create exactly one cluster. */
-package dev.huck.raft.core.forming;

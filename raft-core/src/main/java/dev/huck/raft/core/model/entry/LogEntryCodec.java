@@ -1,0 +1,265 @@
+package dev.huck.raft.core.model.entry;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.ConfigurationCodec;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encodes and decodes the payload of a log entry: type (1 byte), the leader's timestamp (8: nanoseconds since the
+ * epoch), its random seed (8), then the content. Numbers are big-endian.
+ *
+ * <p>The content of an entry of commands is their count (4), then for each command a kind byte and the command itself.
+ * In a client session (see {@link SessionTag}) the tag's 24 bytes come before the command. A forwarded command begins
+ * with a marker byte and its {@link CommandOrigin}. Everything after the count may be compressed. {@link EntryCommandReader} reads
+ * the commands.
+ */
+public final class LogEntryCodec {
+    /** Type of the empty entry with which a leader begins its term. */
+    public static final byte NOOP = 0;
+    /** Type of an entry that contains clients' commands. */
+    public static final byte COMMANDS = 1;
+    /** Type of an entry that contains a cluster configuration. */
+    public static final byte CONFIGURATION = 2;
+
+    private static final int HEADER = 17;
+
+    private LogEntryCodec() {}
+
+    /** Whether a log that ends at {@code one} is more up to date than one that ends at {@code other} (Raft §5.4.1). */
+    public static boolean isMoreUpToDate(LogPosition one, LogPosition other) {
+        return one.term() > other.term() || (one.term() == other.term() && one.index() > other.index());
+    }
+
+    /**
+     * Returns the type of a log entry.
+     *
+     * @param payload an entry's payload
+     * @return one of this class's constants
+     */
+    public static byte type(byte[] payload) {
+        return payload[0];
+    }
+
+    /**
+     * Returns the timestamp that the leader gave a log entry.
+     *
+     * @param payload an entry's payload
+     * @return nanoseconds since the epoch
+     */
+    public static long stamp(byte[] payload) {
+        return ByteBuffer.wrap(payload).getLong(1);
+    }
+
+    /**
+     * Returns one more than the last timestamp that the entry uses: each of its commands has a nanosecond of its own.
+     *
+     * @param payload an entry's payload
+     * @return nanoseconds since the epoch
+     */
+    public static long stampEnd(byte[] payload) {
+        return stamp(payload)
+                + (type(payload) == COMMANDS
+                        ? Math.max(1, ByteBuffer.wrap(payload).getInt(HEADER))
+                        : 1);
+    }
+
+    /**
+     * Returns the random seed that the leader gave a log entry.
+     *
+     * @param payload an entry's payload
+     * @return the seed
+     */
+    public static long seed(byte[] payload) {
+        return ByteBuffer.wrap(payload).getLong(9);
+    }
+
+    /**
+     * Encodes a no-op entry, which has no content.
+     *
+     * @param stamp the leader's timestamp
+     * @return the payload
+     */
+    public static byte[] noop(long stamp) {
+        return ByteBuffer.allocate(HEADER).put(NOOP).putLong(stamp).putLong(0).array();
+    }
+
+    /**
+     * Encodes an entry of commands.
+     *
+     * @param stamp the leader's timestamp
+     * @param seed the leader's random seed
+     * @param commands at least one
+     * @return the payload
+     */
+    public static byte[] commands(long stamp, long seed, List<Command> commands) {
+        return commands(stamp, seed, commands, List.of());
+    }
+
+    /**
+     * Encodes an entry of commands, some of which have an origin. Only nodes that support protocol 3 can read origins.
+     *
+     * @param stamp the leader's timestamp
+     * @param seed the leader's random seed
+     * @param commands at least one
+     * @param origins the origin of each command, null for a command without one; or an empty list
+     * @return the payload
+     */
+    public static byte[] commands(
+            long stamp, long seed, List<Command> commands, List<? extends @Nullable CommandOrigin> origins) {
+        // Few entries have a command with a session tag, so the array of tags is only allocated when needed.
+        @Nullable SessionTag @Nullable [] tags = null;
+        int length = HEADER + 4;
+        for (CommandOrigin origin : origins) {
+            length += origin == null ? 0 : 1 + CommandOrigin.BYTES;
+        }
+        for (int i = 0; i < commands.size(); i++) {
+            Command command = commands.get(i);
+            SessionTag tag = SessionTag.of(command);
+            if (tag == null) {
+                length += 1 + command.encodedLength();
+            } else {
+                tags = tags == null ? new SessionTag[commands.size()] : tags;
+                tags[i] = tag;
+                length += 1 + SessionTag.BYTES + SessionTag.carried(command).encodedLength();
+            }
+        }
+        ByteBuffer out = ByteBuffer.allocate(length);
+        out.put(COMMANDS).putLong(stamp).putLong(seed).putInt(commands.size());
+        for (int i = 0; i < commands.size(); i++) {
+            Command command = commands.get(i);
+            SessionTag tag = tags == null ? null : tags[i];
+            CommandOrigin origin = origins.isEmpty() ? null : origins.get(i);
+            if (origin != null) {
+                out.put(EntryCommandReader.FORWARDED);
+                origin.encode(out);
+            }
+            if (tag == null) {
+                out.put(
+                        command.name().equals(SessionTag.ENGINE)
+                                ? EntryCommandReader.ENGINE
+                                : EntryCommandReader.PLAIN);
+                command.encode(out);
+            } else {
+                out.put(EntryCommandReader.TAGGED);
+                tag.encode(out);
+                SessionTag.carried(command).encode(out);
+            }
+        }
+        return out.array();
+    }
+
+    /**
+     * Sets the timestamp and the seed of a payload that has not been appended to a log yet.
+     *
+     * @param payload of an entry; modified
+     * @param stamp the leader's timestamp
+     * @param seed the leader's random seed
+     * @return the same payload
+     */
+    public static byte[] stamped(byte[] payload, long stamp, long seed) {
+        ByteBuffer.wrap(payload).putLong(1, stamp).putLong(9, seed);
+        return payload;
+    }
+
+    /**
+     * Replaces the last commands of an entry. The number of commands stays the same, because the blocked commands that
+     * the kept commands wake are numbered from that count.
+     *
+     * @param payload of type {@link #COMMANDS}
+     * @param kept how many commands at the beginning are kept
+     * @param instead the engine command that replaces each of the other commands
+     * @return another payload
+     */
+    public static byte[] replaceLastCommands(byte[] payload, int kept, Command instead) {
+        EntryCommandReader commands = reader(payload);
+        for (int i = 0; i < kept; i++) {
+            commands.next();
+        }
+        ByteBuffer first = commands.bytesRead();
+        int replaced = commands.count() - kept;
+        ByteBuffer out = ByteBuffer.allocate(HEADER + 4 + first.remaining() + replaced * (1 + instead.encodedLength()));
+        out.put(payload, 0, HEADER + 4).put(first);
+        for (int i = 0; i < replaced; i++) {
+            instead.encode(out.put(EntryCommandReader.ENGINE));
+        }
+        return out.array();
+    }
+
+    /**
+     * Compresses the commands of an entry.
+     *
+     * @param payload of type {@link #COMMANDS}
+     * @return a shorter payload of the same commands, or the same payload if compression does not save much
+     */
+    public static byte[] compressed(byte[] payload) {
+        int start = HEADER + 4;
+        byte[] compressed = EntryCompression.compress(payload, start);
+        return compressed.length == 0
+                ? payload
+                : ByteBuffer.allocate(start + 1 + compressed.length)
+                        .put(payload, 0, start)
+                        .put(EntryCommandReader.COMPRESSED)
+                        .put(compressed)
+                        .array();
+    }
+
+    /**
+     * Decodes the commands of an entry, without their session tags; their arguments are slices of the payload.
+     *
+     * @param payload of type {@link #COMMANDS}
+     * @return the commands
+     * @throws IllegalArgumentException when the payload is not one of commands
+     */
+    public static List<Command> commands(byte[] payload) {
+        EntryCommandReader in = reader(payload);
+        List<Command> commands = new ArrayList<>();
+        while (in.next()) {
+            commands.add(in.command());
+        }
+        return commands;
+    }
+
+    /**
+     * Returns a reader for the commands of an entry; their arguments are slices of the payload.
+     *
+     * @param payload of type {@link #COMMANDS}
+     * @return a reader before the first command
+     */
+    public static EntryCommandReader reader(byte[] payload) {
+        return new EntryCommandReader(ByteBuffer.wrap(payload, HEADER, payload.length - HEADER));
+    }
+
+    /**
+     * Encodes an entry that contains a configuration.
+     *
+     * @param stamp the leader's timestamp
+     * @param configuration the configuration; its index is that of the entry
+     * @return the payload
+     */
+    public static byte[] configuration(long stamp, Configuration configuration) {
+        byte[] encoded = ConfigurationCodec.encode(configuration);
+        return ByteBuffer.allocate(HEADER + encoded.length)
+                .put(CONFIGURATION)
+                .putLong(stamp)
+                .putLong(0)
+                .put(encoded)
+                .array();
+    }
+
+    /**
+     * Decodes the configuration in an entry.
+     *
+     * @param index the entry's index
+     * @param payload of type {@link #CONFIGURATION}
+     * @return the configuration
+     */
+    public static Configuration configuration(long index, byte[] payload) {
+        return ConfigurationCodec.decode(ByteBuffer.wrap(payload, HEADER, payload.length - HEADER))
+                .at(index);
+    }
+}

@@ -1,0 +1,81 @@
+package dev.huck.raft.core.model.message;
+
+/**
+ * The messages with which nodes compare digests of all commands that their state machines have applied, and of the
+ * results. They are handled outside the consensus core, which does not depend on them.
+ */
+public sealed interface DigestMessage extends PeerMessage {
+
+    /** A visitor with one method for each record type, so that the compiler detects a handler that misses a type. */
+    interface Handler {
+        void on(DigestReport report);
+
+        void on(DigestRequest question);
+
+        void on(DigestReply answer);
+    }
+
+    /**
+     * Calls the handler's method for this record type.
+     *
+     * @param handler the handler to call
+     */
+    void handle(Handler handler);
+
+    @Override
+    default void handle(PeerMessage.Handler handler) {
+        handler.on(this);
+    }
+
+    /**
+     * A state machine's applied index and its digest at that index. Sent to all members periodically.
+     *
+     * @param storeId the sender's store
+     * @param index the last entry applied
+     * @param digest the digest of all entries applied up to that index
+     * @param wallNanos the sender's wall clock; 0 if the receiver may not understand it
+     */
+    record DigestReport(long storeId, long index, long digest, long wallNanos) implements DigestMessage {
+        @Override
+        public void handle(Handler handler) {
+            handler.on(this);
+        }
+    }
+
+    /**
+     * Asks another node for its state machine's digest at a log index.
+     *
+     * @param call a request number, repeated in the reply
+     * @param index the entry
+     */
+    record DigestRequest(long call, long index) implements DigestMessage {
+        @Override
+        public void handle(Handler handler) {
+            handler.on(this);
+        }
+    }
+
+    /**
+     * The reply to a request for the digest at a log index.
+     *
+     * @param call the same value in request and reply
+     * @param storeId the sender's store
+     * @param index the same value in request and reply
+     * @param oldest the first entry whose digest the sender still has
+     * @param newest the last entry whose digest the sender has; for an index outside this range, {@code digest} is
+     *     meaningless
+     * @param digest the digest of all entries applied up to {@code index}
+     */
+    record DigestReply(long call, long storeId, long index, long oldest, long newest, long digest)
+            implements DigestMessage {
+        /** @return whether the sender has the digest */
+        public boolean isKnown() {
+            return index >= oldest && index <= newest;
+        }
+
+        @Override
+        public void handle(Handler handler) {
+            handler.on(this);
+        }
+    }
+}

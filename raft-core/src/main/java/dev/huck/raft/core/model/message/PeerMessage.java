@@ -1,0 +1,53 @@
+package dev.huck.raft.core.model.message;
+
+/**
+ * A message between nodes: a Raft message, a bootstrap announcement, a join message, a member status poll, a state
+ * machine digest, or a forwarded command.
+ */
+public sealed interface PeerMessage
+        permits RaftMessage, JoinMessage, BootstrapAnnouncement, MemberStatusMessage, ForwardingMessage, DigestMessage {
+
+    /** A visitor with one method for each record type, so that the compiler detects a handler that misses a type. */
+    interface Handler {
+        void on(RaftMessage consensus);
+
+        void on(JoinMessage.JoinRequest request);
+
+        void on(JoinMessage.ConfirmJoin question);
+
+        void on(JoinMessage.JoinReply reply);
+
+        void on(JoinMessage.JoinInvitation invitation);
+
+        void on(JoinMessage.OutdatedIncarnation notice);
+
+        void on(BootstrapAnnouncement introduction);
+
+        void on(MemberStatusMessage.StatusRequest question);
+
+        void on(MemberStatusMessage.StatusReply answer);
+
+        void on(ForwardingMessage.OpenLink request);
+
+        void on(ForwardingMessage.LinkOpened reply);
+
+        void on(ForwardingMessage.CommandBatch commands);
+
+        void on(ForwardingMessage.ReplyBatch answers);
+
+        void on(ForwardingMessage.LinkClosed notice);
+
+        void on(ForwardingMessage.ClientDisconnected notice);
+
+        void on(ForwardingMessage.OutstandingCommands notice);
+
+        void on(DigestMessage comparison);
+    }
+
+    /**
+     * Calls the handler's method for this record type.
+     *
+     * @param handler the handler to call
+     */
+    void handle(Handler handler);
+}

@@ -1,0 +1,386 @@
+package dev.huck.raft.core.node;
+
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Health;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.MessageListener;
+import dev.huck.raft.api.Metric;
+import dev.huck.raft.api.Node;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.api.spi.Gateway;
+import dev.huck.raft.api.spi.Session;
+import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.platform.jvm.EmergencyHeapReserve;
+import dev.huck.raft.core.platform.jvm.IoErrors;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.replica.peer.PeerMessenger;
+import dev.huck.raft.core.server.command.ReadinessCheck;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The part of a node's API and failure handling that is the same for every engine. An engine's subclass starts and
+ * stops the node.
+ */
+public abstract class AbstractNode implements Node, Gateway {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+
+    /** How long a node that has run out of memory may take to stop cleanly. */
+    private static final long OUT_OF_MEMORY_STOP_TIMEOUT_NANOS = 10_000_000_000L;
+
+    private static final long OUT_OF_MEMORY_PAUSE_NANOS = 1_000_000_000L;
+
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    /** Allocated in advance, because the heap may be full when this exception is needed. */
+    private final HuckException noMemory = new HuckException.StorageFailed(
+            "ERR the node stopped: out of memory, with too little left to stop in order", new OutOfMemoryError());
+
+    private volatile boolean isAborted;
+    /** Guards the following fields. Unlike a future, a monitor allocates no memory for waiting and notifying. */
+    private final Object stopLock = new Object();
+
+    private @Nullable Throwable failure;
+    private boolean isOutOfMemory;
+    private long giveUpAt;
+    private boolean hasStopped;
+    private @Nullable HuckException outcome;
+
+    protected AbstractNode() {}
+
+    protected abstract ProcessResources host();
+
+    protected abstract ClientService clients();
+
+    protected abstract ClusterAdmin cluster();
+
+    /**
+     * Starts a graceful shutdown: transfers leadership, finishes the commands in progress, and stops. Does not wait for
+     * the end.
+     *
+     * @return {@link #closed()}
+     */
+    public abstract CompletionStage<Void> shutdown();
+
+    /**
+     * Stops the node at once after a failure, without acknowledging anything more. Any thread may call this method, any
+     * number of times; it does not wait for the end.
+     */
+    protected abstract void abort(Throwable cause);
+
+    /**
+     * Returns the address that the node advertises to other nodes. Rejects a wildcard address, at which the node can
+     * listen but can't be reached, and an address that is too long for peer messages.
+     */
+    protected static String advertisedAddress(Options options, Transport transport) {
+        String address = options.advertise().orElse(transport.address());
+        if (address.length() > PeerMessenger.MAX_ADDRESS_LENGTH) {
+            throw new HuckException.StartFailed(
+                    "ERR an address of more than " + PeerMessenger.MAX_ADDRESS_LENGTH
+                            + " characters is refused by other nodes: choose a shorter --advertise",
+                    null);
+        }
+        if (address.startsWith("0.0.0.0:") || address.startsWith("[::]:")) {
+            throw new HuckException.StartFailed(
+                    "ERR other nodes can't connect to " + address
+                            + ": set --advertise to the address at which they reach this node",
+                    null);
+        }
+        return address;
+    }
+
+    // ---- methods for the transport
+
+    @Override
+    public Client client(String remote) {
+        return clients().client(remote);
+    }
+
+    @Override
+    public Session connected(ClientConnection connection) {
+        return clients().connected(connection);
+    }
+
+    @Override
+    public Node node() {
+        return this;
+    }
+
+    @Override
+    public boolean may(String remote, String user, String password, Command command) {
+        return clients().isPermitted(remote, user, password, command);
+    }
+
+    // ---- methods for the application
+
+    @Override
+    public Client client() {
+        return clients().client();
+    }
+
+    @Override
+    public Runnable listen(String channel, MessageListener listener) {
+        return clients().listen(channel, listener);
+    }
+
+    @Override
+    public NodeStatus status() {
+        return cluster().status();
+    }
+
+    @Override
+    public Map<String, Long> metrics() {
+        return cluster().metrics();
+    }
+
+    @Override
+    public List<Metric> measurements() {
+        return new MetricsCatalog(host().metrics(), cluster(), clients().counters()).read(health().isReady());
+    }
+
+    @Override
+    public Health health() {
+        return ReadinessCheck.of(cluster(), clients().outOfServiceError());
+    }
+
+    @Override
+    public CompletionStage<Void> changeMembers(MembershipChange change) {
+        return cluster().changeMembers(change);
+    }
+
+    @Override
+    public CompletionStage<Void> transferLeadership() {
+        return cluster().transferLeadership("");
+    }
+
+    @Override
+    public CompletionStage<Void> transferLeadership(String idOrAddress) {
+        return idOrAddress.isEmpty()
+                ? CompletableFuture.failedFuture(new HuckException.Rejected(ClusterAdmin.UNKNOWN_PEER))
+                : cluster().transferLeadership(idOrAddress);
+    }
+
+    @Override
+    public CompletionStage<Long> snapshot() {
+        return cluster().snapshot();
+    }
+
+    @Override
+    public CompletionStage<Void> shrinkLog() {
+        return cluster().shrinkLog();
+    }
+
+    // ---- stopping
+
+    @Override
+    public void awaitClose() throws InterruptedException {
+        HuckException problem = awaitEnd();
+        if (problem != null) {
+            throw problem;
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            shutdown();
+        } catch (OutOfMemoryError e) {
+            fail(e);
+        }
+        boolean interrupted = false;
+        while (true) {
+            try {
+                awaitEnd();
+                break;
+            } catch (InterruptedException e) {
+                interrupted = true;
+            }
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /**
+     * Waits until the node has stopped, and returns the failure, if any. Allocates no memory, and gives up after a
+     * timeout if the node is out of memory.
+     */
+    private @Nullable HuckException awaitEnd() throws InterruptedException {
+        synchronized (stopLock) {
+            while (!hasStopped) {
+                long left = giveUpAt - System.nanoTime();
+                if (isOutOfMemory && left <= 0) {
+                    return noMemory;
+                }
+                stopLock.wait(isOutOfMemory ? left / 1_000_000 + 1 : 0);
+            }
+            return outcome;
+        }
+    }
+
+    /**
+     * Returns the handler for uncaught failures of the node's threads. A failure that occurs before the node exists is
+     * delivered once the node exists.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // no caller needs the resulting future
+    protected static Consumer<Throwable> failureHandler(CompletableFuture<? extends AbstractNode> opened) {
+        // Even querying a future allocates memory, and a future would swallow an exception that the node throws.
+        AtomicReference<@Nullable AbstractNode> known = new AtomicReference<>();
+        opened.thenAccept(known::set);
+        return cause -> {
+            AbstractNode node = known.get();
+            if (node != null) {
+                node.fail(cause);
+            } else {
+                opened.thenAccept(later -> later.fail(cause));
+            }
+        };
+    }
+
+    /**
+     * Handles a fatal failure: stops the node at once, without acknowledging anything more. Thread-safe.
+     *
+     * @throws OutOfMemoryError if there is too little memory to stop; the caller should then call this method again
+     */
+    protected final void fail(Throwable thrown) {
+        Throwable cause = EmergencyHeapReserve.unwrap(thrown);
+        recordFailure(cause);
+        try {
+            if (cause instanceof OutOfMemoryError) {
+                freeMemory();
+            }
+            abort(cause);
+            isAborted = true;
+        } catch (OutOfMemoryError e) {
+            recordFailure(e);
+            throw e;
+        }
+    }
+
+    /** Frees memory before stopping begins, because a stop that fails halfway can't be repeated. */
+    private void freeMemory() {
+        if (isAborted) {
+            EmergencyHeapReserve.release();
+            return;
+        }
+        try {
+            EmergencyHeapReserve.requireFreeMemory();
+        } catch (OutOfMemoryError e) {
+            // The thread that is filling the heap may not have failed yet, and would use up the reserve too.
+            LockSupport.parkNanos(OUT_OF_MEMORY_PAUSE_NANOS);
+            EmergencyHeapReserve.release();
+            if (!isAborted) {
+                EmergencyHeapReserve.requireFreeMemory();
+            }
+        }
+    }
+
+    /** Records a failure without allocating memory. */
+    private void recordFailure(Throwable cause) {
+        synchronized (stopLock) {
+            // A class whose initializer ran out of memory throws LinkageError from then on, which hides the real cause.
+            if (failure == null || (failure instanceof LinkageError && cause instanceof OutOfMemoryError)) {
+                failure = cause;
+            }
+            if (cause instanceof OutOfMemoryError && !isOutOfMemory) {
+                isOutOfMemory = true;
+                giveUpAt = System.nanoTime() + OUT_OF_MEMORY_STOP_TIMEOUT_NANOS;
+                stopLock.notifyAll();
+            }
+        }
+    }
+
+    /** Returns the node's first failure; null if nothing has failed. */
+    protected final @Nullable Throwable failure() {
+        synchronized (stopLock) {
+            return failure;
+        }
+    }
+
+    /** Returns a future that completes when the node has stopped, exceptionally if the node has failed. */
+    protected final CompletionStage<Void> closed() {
+        return closed;
+    }
+
+    /**
+     * Runs the last steps of stopping, and reports that the node has stopped even if these steps fail.
+     *
+     * @param problem the failure that stopped the node; null for a requested shutdown without a failure
+     */
+    protected final void finish(@Nullable HuckException problem, Consumer<@Nullable HuckException> steps) {
+        HuckException reported = problem;
+        try {
+            steps.accept(problem);
+        } catch (RuntimeException | Error e) {
+            reported = problem == null ? toHuckException(e) : problem;
+            throw e;
+        } finally {
+            stopped(reported);
+        }
+    }
+
+    private void stopped(@Nullable HuckException problem) {
+        synchronized (stopLock) {
+            hasStopped = true;
+            outcome = problem;
+            stopLock.notifyAll();
+        }
+        if (problem == null) {
+            closed.complete(null);
+        } else {
+            closed.completeExceptionally(problem);
+        }
+    }
+
+    /** Logs why the node stops, ignoring any exception from the logger. */
+    protected static void logFailure(Throwable cause) {
+        try {
+            log(cause);
+        } catch (RuntimeException | Error unlogged) {
+            // The node must stop regardless. The callers that wait for the stop still learn the cause.
+        }
+    }
+
+    private static void log(Throwable cause) {
+        if (cause instanceof HuckException.StartFailed) {
+            // As if open() itself had failed: the exception is reported once, to the caller that waits for the node.
+            LOG.info("this node stops: it failed to start");
+            LOG.debug("cause:", cause);
+        } else if (cause instanceof HuckException.Stopped) {
+            LOG.info("this node stops: {}", cause.getMessage());
+        } else if (cause instanceof IOException || cause instanceof HuckException) {
+            // For a full or broken disk, the operator needs only the message.
+            LOG.error("this node stops: {}", IoErrors.describe(cause));
+            LOG.debug("cause:", cause);
+        } else {
+            LOG.error("this node stops: {}", cause.getMessage(), cause); // a bug: debugging it needs the stack trace
+        }
+    }
+
+    /**
+     * Converts a failure into the exception for the callers that wait for the node to stop; null if nothing has failed.
+     */
+    protected final @Nullable HuckException toHuckException(@Nullable Throwable thrown) {
+        Throwable cause = thrown == null ? null : EmergencyHeapReserve.unwrap(thrown);
+        try {
+            return cause == null || cause instanceof HuckException
+                    ? (HuckException) cause
+                    : new HuckException.StorageFailed("ERR the node stopped: " + IoErrors.describe(cause), cause);
+        } catch (OutOfMemoryError e) {
+            return noMemory;
+        }
+    }
+}

@@ -1,0 +1,252 @@
+package dev.huck.raft.core.node;
+
+import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.Metric;
+import dev.huck.raft.api.Metric.Sample;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Role;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.platform.jvm.ClientCounters;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.ToDoubleFunction;
+
+/**
+ * Defines all metrics of a node: their names, types and help texts. A metric that etcd also has means the same as in
+ * etcd. {@code INFO} shows most of the values under older names.
+ */
+public final class MetricsCatalog {
+    private static final List<MetricDefinition> ALL = List.of(
+            // consensus
+            gauge(
+                    "has_leader",
+                    "Whether this node knows a leader.",
+                    now -> flag(now.status.leader().isPresent())),
+            gauge("is_leader", "Whether this node is the leader.", now -> flag(now.isLeader())),
+            counter("leader_changes_seen", "How often this node has learned of a new leader.", "leader_changes"),
+            counter("elections", "How often this node has stood for election.", "elections"),
+            gauge("term", "The current term.", now -> now.status.term()),
+            counter("proposals_committed", "Entries that a majority has stored.", "entries_committed"),
+            counter("proposals_applied", "Entries that this node's state machine has applied.", "entries_applied"),
+            gauge(
+                    "proposals_pending",
+                    "Entries in this node's log that it does not know to be committed.",
+                    now -> Math.max(0, now.status.lastIndex() - now.status.commitIndex())),
+            counter(
+                    "proposals_failed",
+                    "Writes that no leader accepted in time, or that were answered with UNKNOWN.",
+                    "writes_failed"),
+            gauge("last_index", "The last entry in this node's log.", now -> now.status.lastIndex()),
+            gauge(
+                    "commit_index",
+                    "The last entry that this node knows to be committed.",
+                    now -> now.status.commitIndex()),
+            gauge(
+                    "applied_index",
+                    "The last entry that this node's state machine has applied.",
+                    now -> now.status.appliedIndex()),
+            gauge(
+                    "snapshot_index",
+                    "The last entry that the newest snapshot covers.",
+                    now -> now.status.snapshotIndex()),
+            // latencies
+            histogram(
+                    "log_sync_duration_seconds",
+                    "How long the disk takes to sync the log.",
+                    now -> List.of(now.metrics.syncs().sample(Map.of()))),
+            histogram(
+                    "commit_duration_seconds",
+                    "On the leader, the time from appending an entry until a majority has stored it.",
+                    now -> List.of(now.metrics.commits().sample(Map.of()))),
+            histogram(
+                    "command_duration_seconds",
+                    "The time from the arrival of a client's command at this node until its reply is sent.",
+                    MetricSources::commands),
+            // peers
+            histogram(
+                    "peer_round_trip_seconds",
+                    "On the leader, how long a heartbeat takes to a member and back.",
+                    now -> now.perPeer((member, to) ->
+                            now.metrics.roundTrips(member.storeId()).sample(to))),
+            new MetricDefinition(
+                    "peer_lag_entries",
+                    Metric.Type.GAUGE,
+                    "On the leader, committed entries that a member had not executed at its last heartbeat.",
+                    now -> now.perPeer((member, to) -> sample(to, (double) now.lag(member)))),
+            new MetricDefinition(
+                    "peer_up",
+                    Metric.Type.GAUGE,
+                    "On the leader, whether a member responds.",
+                    now -> now.perPeer(
+                            (member, to) -> sample(to, flag(!now.cluster.isUnresponsive(member.storeId()))))),
+            counter("peer_sent_bytes", "Bytes sent to other nodes.", "peer_bytes_sent"),
+            counter("peer_received_bytes", "Bytes received from other nodes.", "peer_bytes_received"),
+            counter(
+                    "peer_messages_dropped",
+                    "Messages from other nodes that were dropped because the inbound queue was full.",
+                    "peer_messages_dropped"),
+            // clients
+            gauge("clients", "Clients that are connected.", now -> now.clients.connected.get()),
+            new MetricDefinition(
+                    "connections_total",
+                    Metric.Type.COUNTER,
+                    "Clients that have connected.",
+                    now -> one((double) now.clients.connections.sum())),
+            new MetricDefinition(
+                    "commands_total",
+                    Metric.Type.COUNTER,
+                    "Commands that clients have sent.",
+                    now -> one((double) now.clients.commands.sum())),
+            new MetricDefinition(
+                    "reads_total",
+                    Metric.Type.COUNTER,
+                    "Reads, by consistency level.",
+                    now -> now.countersWithPrefix("reads_", "consistency")),
+            new MetricDefinition(
+                    "rejected_total",
+                    Metric.Type.COUNTER,
+                    "Commands that were refused, by reason.",
+                    now -> now.countersWithPrefix("rejected_", "reason")),
+            gauge(
+                    "commands_under_way_bytes",
+                    "Memory used by commands in progress.",
+                    now -> now.count("commands_under_way_bytes")),
+            gauge(
+                    "commands_under_way_limit_bytes",
+                    "The memory limit for commands in progress, above which commands get BUSY.",
+                    now -> now.count("commands_under_way_limit")),
+            // storage
+            counter("log_written_entries", "Entries written to the log.", "log_entries_written"),
+            counter("log_written_bytes", "Bytes written to the log.", "log_bytes_written"),
+            counter("snapshots", "Snapshots that this node has taken.", "snapshots_taken"),
+            counter(
+                    "restores",
+                    "Snapshots of other nodes that have replaced this node's state.",
+                    "snapshots_installed"),
+            counter("snapshot_sent_bytes", "Bytes of snapshots sent to other nodes.", "snapshot_bytes_sent"),
+            counter("snapshot_received_bytes", "Bytes of snapshots received.", "snapshot_bytes_received"),
+            gauge("disk_used_bytes", "The size of the node's directory.", now -> now.count("disk_used_bytes")),
+            gauge(
+                    "disk_free_bytes",
+                    "Free space on the disk of the node's directory.",
+                    now -> now.count("disk_free_bytes")),
+            // health
+            gauge("ready", "Whether this node is ready for clients, as /readyz reports.", now -> flag(now.ready)),
+            counter(
+                    "machine_failures",
+                    "How often the state machine failed and had to be rebuilt.",
+                    "machine_failures"),
+            counter("divergences", "How often nodes were found to have different states.", "divergences"),
+            counter("events_dropped", "Events that a slow listener has missed.", "events_dropped"),
+            // the process
+            gauge("heap_used_bytes", "Java heap in use, including garbage.", now -> {
+                Runtime runtime = Runtime.getRuntime();
+                return runtime.totalMemory() - runtime.freeMemory();
+            }),
+            gauge("heap_max_bytes", "The maximum size of the Java heap.", now -> Runtime.getRuntime()
+                    .maxMemory()));
+
+    private final NodeMetrics metrics;
+    private final ClusterAdmin cluster;
+    private final ClientCounters clients;
+
+    /** The name, type and help text of a metric, and the function that reads its samples. */
+    private record MetricDefinition(
+            String name, Metric.Type type, String help, Function<MetricSources, List<Sample>> samples) {}
+
+    /** The sources of all metric values, captured at one moment. */
+    private record MetricSources(
+            NodeMetrics metrics,
+            ClusterAdmin cluster,
+            ClientCounters clients,
+            NodeStatus status,
+            Map<String, Long> counts,
+            boolean ready) {
+
+        boolean isLeader() {
+            return status.role() == Role.LEADER;
+        }
+
+        long count(String name) {
+            return counts.getOrDefault(name, 0L);
+        }
+
+        /** Returns one sample for each counter whose name starts with the prefix. */
+        List<Sample> countersWithPrefix(String prefix, String label) {
+            List<Sample> samples = new ArrayList<>();
+            counts.forEach((name, count) -> {
+                if (name.startsWith(prefix)) {
+                    samples.add(sample(Map.of(label, name.substring(prefix.length())), count));
+                }
+            });
+            return samples;
+        }
+
+        List<Sample> commands() {
+            List<Sample> samples = new ArrayList<>();
+            new TreeMap<>(metrics.commands())
+                    .forEach((name, times) -> samples.add(times.sample(Map.of("command", name))));
+            return samples;
+        }
+
+        /** Returns one sample for each other member if this node is the leader, and otherwise no samples. */
+        List<Sample> perPeer(BiFunction<MemberInfo, Map<String, String>, Sample> read) {
+            return status.members().stream()
+                    .filter(member -> isLeader() && member.storeId() != status.storeId())
+                    .map(member -> read.apply(member, Map.of("to", member.address())))
+                    .toList();
+        }
+
+        /**
+         * Returns the number of committed entries that a member has not applied; all of them if the member has never
+         * reported its applied index.
+         */
+        long lag(MemberInfo member) {
+            return Math.max(0, status.commitIndex() - member.appliedIndex().orElse(0));
+        }
+    }
+
+    public MetricsCatalog(NodeMetrics metrics, ClusterAdmin cluster, ClientCounters clients) {
+        this.metrics = metrics;
+        this.cluster = cluster;
+        this.clients = clients;
+    }
+
+    /** Returns the current values of all metrics. Thread-safe. */
+    public List<Metric> read(boolean ready) {
+        MetricSources now = new MetricSources(metrics, cluster, clients, cluster.status(), cluster.metrics(), ready);
+        return ALL.stream()
+                .map(each -> new Metric("huck_" + each.name, each.type, each.help, each.samples.apply(now)))
+                .toList();
+    }
+
+    private static MetricDefinition gauge(String name, String help, ToDoubleFunction<MetricSources> value) {
+        return new MetricDefinition(name, Metric.Type.GAUGE, help, now -> one(value.applyAsDouble(now)));
+    }
+
+    private static MetricDefinition counter(String name, String help, String counted) {
+        return new MetricDefinition(
+                name + "_total", Metric.Type.COUNTER, help, now -> one((double) now.count(counted)));
+    }
+
+    private static MetricDefinition histogram(String name, String help, Function<MetricSources, List<Sample>> samples) {
+        return new MetricDefinition(name, Metric.Type.HISTOGRAM, help, samples);
+    }
+
+    private static double flag(boolean value) {
+        return value ? 1 : 0;
+    }
+
+    private static List<Sample> one(double value) {
+        return List.of(sample(Map.of(), value));
+    }
+
+    private static Sample sample(Map<String, String> labels, double value) {
+        return new Sample(labels, value, List.of());
+    }
+}

@@ -1,0 +1,69 @@
+package dev.huck.raft.core.node;
+
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.engine.ReplicatedMachine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Decides when the state machine takes a snapshot, for an engine whose log does not request snapshots itself.
+ * Thread-safe.
+ */
+public final class SnapshotScheduler {
+    private final long everyBytes;
+    private final ReplicatedMachine machine;
+    private List<CompletableFuture<Long>> pendingRequests = new ArrayList<>();
+    private long bytes;
+    private boolean saving;
+
+    /**
+     * Creates a scheduler that takes a snapshot whenever the log has grown by a fixed amount.
+     *
+     * @param everyBytes the number of bytes by which the log may grow between two snapshots
+     */
+    public SnapshotScheduler(long everyBytes, ReplicatedMachine machine) {
+        this.everyBytes = everyBytes;
+        this.machine = machine;
+    }
+
+    /** Records the growth of the log in bytes, and starts a snapshot if the threshold is reached. */
+    public synchronized void onLogGrown(int by) {
+        bytes += by;
+        if (bytes >= everyBytes && !saving) {
+            saving = true;
+            machine.takeSnapshot();
+        }
+    }
+
+    /** Starts a snapshot unless a snapshot is already being written, and returns a future for the snapshot's index. */
+    public synchronized CompletionStage<Long> take() {
+        CompletableFuture<Long> done = new CompletableFuture<>();
+        pendingRequests.add(done);
+        if (!saving) {
+            saving = true;
+            machine.takeSnapshot();
+        }
+        return done;
+    }
+
+    /** Completes the pending snapshot requests after a snapshot was saved. */
+    public void saved(LogPosition position) {
+        end().forEach(each -> each.complete(position.index()));
+    }
+
+    /** Fails the pending snapshot requests after a snapshot could not be saved. */
+    public void abandoned(String reason) {
+        end().forEach(each -> each.completeExceptionally(new HuckException.Rejected("ERR " + reason)));
+    }
+
+    private synchronized List<CompletableFuture<Long>> end() {
+        List<CompletableFuture<Long>> ended = pendingRequests;
+        pendingRequests = new ArrayList<>();
+        bytes = 0;
+        saving = false;
+        return ended;
+    }
+}

@@ -1,0 +1,193 @@
+package dev.huck.raft.core.offline;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogStore;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.DataLossCause;
+import dev.huck.raft.core.model.cluster.HardState;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.storage.BackupFile;
+import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.NodeFile;
+import dev.huck.raft.core.platform.storage.NodeRecord;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts a new cluster of one node with the data, the replicated time and the client sessions of a backup.
+ *
+ * <p>The file {@code node} is written last. Until that file exists, the restore can be repeated after a crash, and a
+ * start without the backup is refused. The file {@code node.restored} says which backup the directory comes from, so
+ * that a node can be started again with the same options.
+ */
+public final class BackupRestorer {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final String ORIGIN = "node.restored";
+    private static final int MAX_ORIGIN_BYTES = 200;
+
+    private final Environment environment;
+    private final Options options;
+    private final BackupSource source;
+
+    private BackupRestorer(Environment environment, Options options, Path path) {
+        this.environment = environment;
+        this.options = options;
+        this.source = new BackupSource(path);
+    }
+
+    /**
+     * Restores the backup that the options name, if they name one and the directory has no node yet.
+     *
+     * @param environment the node's environment, with the locked directory
+     * @param options the node's options
+     * @param address at which others reach the node
+     * @param machines creates new state machines
+     * @throws HuckException.StartFailed if the directory has other data, or the backup can't be used
+     * @throws IOException if the disk failed
+     */
+    public static void restoreIfRequested(
+            Environment environment, Options options, String address, Supplier<? extends Machine> machines)
+            throws IOException {
+        Path path = options.restore().orElse(null);
+        if (path == null) {
+            return;
+        }
+        BackupRestorer restore = new BackupRestorer(environment, options, path);
+        try (NodeFile node = NodeFile.open(environment.disk())) {
+            if (node.record() == null) {
+                restore.restoreInto(node, address, machines);
+            } else if (restore.origin().isEmpty()) {
+                throw restore.source.refused("the directory " + options.directory()
+                        + " already has data: omit --restore to continue with it, or choose an empty directory");
+            } else {
+                // The backup file is not read again: it may have been replaced by a newer backup, or deleted.
+                LOG.info("a backup was restored here earlier; this node continues with its own data");
+            }
+        }
+    }
+
+    private void restoreInto(NodeFile node, String address, Supplier<? extends Machine> machines) throws IOException {
+        Disk disk = environment.disk();
+        try (Disk.File file = source.open();
+                SnapshotStore snapshots = SnapshotStore.open(disk, Integer.MAX_VALUE)) {
+            BackupFile backup = source.check(file);
+            SnapshotInfo info = backup.info();
+            Optional<Command> first = source.loadIntoMachine(backup, machines.get());
+            boolean interrupted = origin().equals(id(info));
+            if (!interrupted && !snapshots.all().isEmpty()) {
+                throw source.refused("the directory " + options.directory() + " is not empty: choose another");
+            }
+            try (LogStore log = environment.openLog(Durability.HIGH)) {
+                if (environment.isLogVolatile()) {
+                    throw source.refused("the log store does not keep its data: choose another --backend");
+                }
+                if (!interrupted && log.last().index() > 0) {
+                    throw source.refused("the directory " + options.directory() + " is not empty: choose another");
+                }
+                if (interrupted && log.last().index() > info.position().index() + (first.isPresent() ? 2 : 1)) {
+                    return; // The node has run since the restore and then lost its node file; the normal start reports
+                    // what to do.
+                }
+                writeOrigin(id(info));
+                backup.copyTo(snapshots);
+                node.write(write(log, info, address, first));
+            }
+            LOG.info(
+                    "restored the backup {}: a new cluster with the data up to entry {} of the old one",
+                    source.path(),
+                    info.position().index());
+        }
+    }
+
+    /** Writes a configuration that makes the node the only voter, and returns the node's new identity. */
+    private NodeRecord write(LogStore log, SnapshotInfo info, String address, Optional<Command> first)
+            throws IOException {
+        Configuration old = info.configuration();
+        long term = info.position().term() + 1;
+        long index = info.position().index() + 1;
+        long storeId = randomId();
+        String nodeId = options.id().orElse(address);
+        Member self = new Member(
+                storeId,
+                nodeId,
+                address,
+                Member.VotingStatus.VOTER,
+                Member.SupportedVersions.of(options.protocolMax(), new VersionRange(old.machine(), old.machine())));
+        Configuration alone = new Configuration(0, List.of(self), old.settings(), old.machine());
+        log.reset(info.position());
+        long stamp = Math.max(environment.wallNanos(), info.stamp());
+        List<LogEntry> entries = new ArrayList<>();
+        entries.add(new LogEntry(index, term, LogEntryCodec.configuration(stamp, alone.at(index))));
+        first.ifPresent(command -> entries.add(new LogEntry(
+                index + 1,
+                term,
+                LogEntryCodec.commands(stamp + 1, environment.random().nextLong(), List.of(command)))));
+        log.append(entries);
+        log.sync();
+        return new NodeRecord(
+                randomId(),
+                nodeId,
+                storeId,
+                address,
+                new HardState(term, 0),
+                Incarnation.NONE,
+                true,
+                true,
+                true,
+                DataLossCause.NONE,
+                NodeRecord.ALL,
+                environment.bootId(),
+                Durability.HIGH,
+                Map.of());
+    }
+
+    private long randomId() {
+        long id = environment.random().nextLong();
+        return id == 0 ? 1 : id;
+    }
+
+    private static String id(SnapshotInfo info) {
+        return info.position().term() + "-" + info.position().index() + "-" + info.stamp() + "-" + info.digest();
+    }
+
+    private String origin() throws IOException {
+        Disk disk = environment.disk();
+        if (!disk.list("").contains(ORIGIN)) {
+            return "";
+        }
+        try (Disk.File file = disk.open(ORIGIN)) {
+            byte[] bytes = new byte[MAX_ORIGIN_BYTES];
+            return new String(bytes, 0, Math.max(0, file.read(0, bytes, 0, bytes.length)), StandardCharsets.UTF_8);
+        }
+    }
+
+    private void writeOrigin(String id) throws IOException {
+        Disk disk = environment.disk();
+        byte[] bytes = id.getBytes(StandardCharsets.UTF_8);
+        try (Disk.File file = disk.open(ORIGIN)) {
+            file.truncate(0);
+            file.write(0, bytes, 0, bytes.length);
+            file.force();
+        }
+        disk.forceFolder("");
+    }
+}

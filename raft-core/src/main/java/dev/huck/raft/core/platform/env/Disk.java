@@ -1,0 +1,115 @@
+package dev.huck.raft.core.platform.env;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * Access to a node's files other than its log. Names are relative to the node's directory and may contain one folder,
+ * as in {@code snapshots/7-42}. Nothing survives a power failure until it is synced: a file's bytes with
+ * {@link File#force}, its name with {@link #forceFolder}.
+ */
+public interface Disk {
+
+    /**
+     * Lists the regular files in a folder.
+     *
+     * @param folder empty for the node's directory itself; may not exist
+     * @return their names, including the folder, in alphabetical order
+     * @throws IOException if it can't be read
+     */
+    List<String> list(String folder) throws IOException;
+
+    /**
+     * Opens a file for reading and writing. If missing, creates it and its folder, readable only by the owner.
+     *
+     * @param name the file
+     * @return the open file
+     * @throws IOException if it can't be opened
+     */
+    File open(String name) throws IOException;
+
+    /**
+     * Renames a file atomically, replacing an existing one. Durable after {@link #forceFolder}.
+     *
+     * @param from the old name
+     * @param to the new name, in the same folder
+     * @throws IOException if the operation failed
+     */
+    void rename(String from, String to) throws IOException;
+
+    /**
+     * Deletes a file if it exists.
+     *
+     * @param name the file
+     * @throws IOException if the operation failed
+     */
+    void delete(String name) throws IOException;
+
+    /**
+     * Syncs creations, renames and deletions in a folder.
+     *
+     * @param folder empty for the node's directory itself
+     * @throws IOException if the changes may not be durable; do not retry
+     */
+    void forceFolder(String folder) throws IOException;
+
+    /** An open file, for one thread at a time. */
+    interface File extends AutoCloseable {
+
+        /**
+         * @return its length in bytes
+         * @throws IOException if it can't be determined
+         */
+        long length() throws IOException;
+
+        /**
+         * Reads bytes.
+         *
+         * @param position the offset in the file
+         * @param bytes receives the bytes
+         * @param offset where to put the first byte
+         * @param length the maximum number of bytes
+         * @return the number of bytes read; -1 at the end
+         * @throws IOException if the operation failed
+         */
+        int read(long position, byte[] bytes, int offset, int length) throws IOException;
+
+        /**
+         * Writes all given bytes.
+         *
+         * @param position the offset in the file
+         * @param bytes contains the bytes
+         * @param offset the first byte to write
+         * @param length the number of bytes
+         * @throws IOException if the operation failed
+         */
+        void write(long position, byte[] bytes, int offset, int length) throws IOException;
+
+        /**
+         * Shortens the file.
+         *
+         * @param length the new length
+         * @throws IOException if the operation failed
+         */
+        void truncate(long length) throws IOException;
+
+        /**
+         * Syncs everything written so far.
+         *
+         * @throws IOException if the written bytes may not be durable; do not retry
+         */
+        void force() throws IOException;
+
+        /**
+         * Pauses between parts of a large, low-priority write, so that other work can use the disk and the CPU. May
+         * sync the bytes written so far.
+         *
+         * @throws java.io.InterruptedIOException if the node is stopping, so the rest need not be written
+         * @throws IOException if what was written may not be durable; do not retry
+         */
+        default void throttle() throws IOException {}
+
+        @Override
+        void close() throws IOException;
+    }
+}

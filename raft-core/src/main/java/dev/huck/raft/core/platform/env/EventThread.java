@@ -1,0 +1,31 @@
+package dev.huck.raft.core.platform.env;
+
+/** Runs tasks one after the other: a real thread, or its equivalent in the simulator. */
+public interface EventThread {
+
+    /**
+     * Runs a task after all tasks submitted earlier. May be called by any thread; never blocks.
+     *
+     * @param task the task; an exception stops the node
+     */
+    void execute(Runnable task);
+
+    /**
+     * Runs a task on this thread after a delay.
+     *
+     * @param delayNanos the delay in nanoseconds
+     * @param task the task
+     * @return a handle that cancels the task, unless the task has started
+     */
+    Timer schedule(long delayNanos, Runnable task);
+
+    /** Stops accepting tasks; the thread ends after the pending tasks. Does not wait for that. */
+    void close();
+
+    /** A handle for cancelling a scheduled task. */
+    @FunctionalInterface
+    interface Timer {
+        /** Cancels the task, unless it has started. */
+        void cancel();
+    }
+}

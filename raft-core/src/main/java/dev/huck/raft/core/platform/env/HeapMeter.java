@@ -1,0 +1,14 @@
+package dev.huck.raft.core.platform.env;
+
+/** Measures the heap memory for long-lived objects, mainly the state machine's data. Thread-safe. */
+public interface HeapMeter {
+
+    /** @return bytes in use, including garbage; cheap */
+    long used();
+
+    /** @return the maximum size in bytes */
+    long max();
+
+    /** Runs a garbage collection, which may pause the process. */
+    void collect();
+}

@@ -1,0 +1,110 @@
+package dev.huck.raft.core.platform.jvm;
+
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.env.HeapMeter;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects when the heap is too full for the state machine to grow. The heap is checked on demand, as memory can fill up
+ * within moments. Only a garbage collection shows how much data is live, so one is triggered when usage is high. The
+ * next collection waits long enough to keep the cost small, unless usage is too high to wait. While writes are refused,
+ * further collections check whether memory is free again.
+ *
+ * <p>The rest of the heap is left for a node's other needs: commands and replies in progress, entries being sent to
+ * peers, and startup, which reads a snapshot and the log after it.
+ */
+public final class HeapMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+
+    private static final long IDLE_RECHECK_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long BUSY_RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /**
+     * The next garbage collection waits this many times as long as the last one took, which makes the cost negligible.
+     */
+    private static final int GC_INTERVAL_FACTOR = 20;
+
+    private final HeapMeter heap;
+    private final EventThread gcThread;
+    private final LongSupplier clock;
+
+    private volatile boolean full;
+    private volatile boolean collecting;
+    /** When the last garbage collection ended, and how long it took. */
+    private volatile long collectedAt;
+
+    private volatile long lastGcNanos;
+    /** The applied index at the time of the last garbage collection. */
+    private long collectedIndex;
+
+    /**
+     * Creates a monitor that assumes at first that the heap is not full.
+     *
+     * @param gcThread a thread that only runs garbage collections, which may take long
+     * @param clock monotonic nanoseconds
+     */
+    public HeapMonitor(HeapMeter heap, EventThread gcThread, LongSupplier clock) {
+        this.heap = heap;
+        this.gcThread = gcThread;
+        this.clock = clock;
+        this.collectedAt = clock.getAsLong();
+    }
+
+    /** Whether the heap was full after the last garbage collection. Thread-safe. */
+    public boolean wasFull() {
+        return full;
+    }
+
+    /**
+     * Whether the heap is too full for more state; starts a garbage collection if one is due. Thread-safe.
+     *
+     * @param applied the last applied index; memory is only freed by applying entries
+     */
+    public synchronized boolean isFull(long applied) {
+        if (collecting) {
+            return full;
+        }
+        long since = clock.getAsLong() - collectedAt;
+        boolean due = full
+                ? since
+                        > Math.max(
+                                applied > collectedIndex ? BUSY_RECHECK_NANOS : IDLE_RECHECK_NANOS,
+                                GC_INTERVAL_FACTOR * lastGcNanos)
+                : heap.used() > heap.max() / 100 * (since >= GC_INTERVAL_FACTOR * lastGcNanos ? 75 : 80);
+        if (due) {
+            collecting = true;
+            collectedIndex = applied;
+            gcThread.execute(this::collect);
+        }
+        return full;
+    }
+
+    private void collect() {
+        long began = clock.getAsLong();
+        heap.collect();
+        long liveBytes = heap.used();
+        long maxBytes = heap.max();
+        boolean now = liveBytes > maxBytes / 100 * (full ? 65 : 68);
+        if (now != full) {
+            if (now) {
+                LOG.warn(
+                        "the heap is nearly full: {} MiB of {} are in use. Commands that need more memory are refused"
+                                + " until there is room: delete data, or restart all nodes with a larger heap (-Xmx)",
+                        liveBytes >> 20,
+                        maxBytes >> 20);
+            } else {
+                LOG.info("the heap has room again: {} MiB of {} are in use", liveBytes >> 20, maxBytes >> 20);
+            }
+        }
+        full = now;
+        collectedAt = clock.getAsLong();
+        lastGcNanos = collectedAt - began;
+        collecting = false;
+    }
+
+    public void stop() {
+        gcThread.close();
+    }
+}

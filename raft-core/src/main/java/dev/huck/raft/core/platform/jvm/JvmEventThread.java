@@ -1,0 +1,214 @@
+package dev.huck.raft.core.platform.jvm;
+
+import dev.huck.raft.core.platform.env.EventThread;
+import java.time.Duration;
+import java.util.PriorityQueue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * An event thread backed by its own daemon thread. Submitting a task takes no lock and wakes the thread only if it
+ * sleeps. Without tasks or due timers, the thread sleeps.
+ *
+ * <p>Huck never interrupts the thread, and the thread ignores other interrupts, as they would close the file channels
+ * that it uses. The thread ends only when it is closed, whatever a task throws. Neither closing nor surviving a failure
+ * allocates memory.
+ */
+public final class JvmEventThread implements EventThread {
+    private static final Logger LOG = LoggerFactory.getLogger(JvmEventThread.class);
+
+    /** How many tasks may run before timers are checked again. */
+    private static final int MAX_TASKS_PER_BATCH = 64;
+    /**
+     * The delay between attempts to report a failure while out of memory. Each attempt costs a full garbage collection.
+     */
+    private static final long RETRY_NANOS = 500_000_000L;
+
+    private final Thread thread;
+    private final Consumer<Throwable> failed;
+    private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean asleep = new AtomicBoolean();
+    private final PriorityQueue<ScheduledTask> timers = new PriorityQueue<>();
+    private volatile boolean closed;
+    private long timersScheduled;
+
+    /**
+     * Starts the thread.
+     *
+     * @param name of the thread
+     * @param failed called with anything a task throws, on this thread and before the next task; must stop the node. If
+     *     the handler runs out of memory, it is called again until it succeeds or this thread is closed
+     */
+    public JvmEventThread(String name, Consumer<Throwable> failed) {
+        this.failed = failed;
+        this.thread = new Thread(this::work, name);
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** {@inheritDoc} Tasks submitted after closing are dropped. */
+    @Override
+    public void execute(Runnable task) {
+        if (closed) {
+            return;
+        }
+        tasks.add(task);
+        // If several threads submit while this one sleeps, only one wakes it.
+        if (asleep.get() && asleep.compareAndSet(true, false)) {
+            LockSupport.unpark(thread);
+        }
+    }
+
+    /** {@inheritDoc} Thread-safe. Timers no longer fire after closing. */
+    @Override
+    public Timer schedule(long delayNanos, Runnable task) {
+        ScheduledTask wait = new ScheduledTask(System.nanoTime() + delayNanos, task);
+        onThread(() -> {
+            wait.order = timersScheduled++;
+            timers.add(wait);
+        });
+        return () -> {
+            wait.cancelled = true;
+            onThread(() -> timers.remove(wait));
+        };
+    }
+
+    private void onThread(Runnable change) {
+        if (Thread.currentThread() == thread) {
+            change.run();
+        } else {
+            execute(change);
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        LockSupport.unpark(thread);
+    }
+
+    /**
+     * Waits until the thread has ended.
+     *
+     * @param timeout how long to wait
+     * @return whether it has ended; also true if called on this thread
+     * @throws InterruptedException if the waiting thread is interrupted
+     */
+    public boolean awaitEnd(Duration timeout) throws InterruptedException {
+        if (Thread.currentThread() == thread) {
+            return true;
+        }
+        thread.join(timeout.toMillis());
+        return !thread.isAlive();
+    }
+
+    private void work() {
+        while (true) {
+            try {
+                // Read the flag first, so that all tasks submitted before closing are run.
+                boolean last = closed;
+                runDueTimers();
+                if (!runTasks()) {
+                    if (last) {
+                        return;
+                    }
+                    sleep();
+                }
+            } catch (Throwable thrown) {
+                reportFailure(thrown);
+            }
+        }
+    }
+
+    private void runDueTimers() {
+        if (timers.isEmpty()) {
+            return;
+        }
+        long now = System.nanoTime();
+        for (ScheduledTask first = timers.peek(); first != null && first.until - now <= 0; first = timers.peek()) {
+            timers.poll();
+            if (!first.cancelled && !closed) {
+                first.task.run();
+            }
+        }
+    }
+
+    /** Runs a batch of tasks, and returns whether more tasks may be queued. */
+    private boolean runTasks() {
+        for (int i = 0; i < MAX_TASKS_PER_BATCH; i++) {
+            Runnable task = tasks.poll();
+            if (task == null) {
+                return i > 0;
+            }
+            task.run();
+        }
+        return true;
+    }
+
+    private void sleep() {
+        asleep.set(true);
+        // A thread that submits a task now either sees the asleep flag and wakes this thread, or its task is seen here.
+        if (tasks.isEmpty() && !closed) {
+            ScheduledTask first = timers.peek();
+            if (first == null) {
+                LockSupport.park(this);
+            } else {
+                long nanos = first.until - System.nanoTime();
+                if (nanos > 0) {
+                    LockSupport.parkNanos(this, nanos);
+                }
+            }
+        }
+        asleep.set(false);
+        // A pending interrupt would make every park return at once.
+        Thread.interrupted();
+    }
+
+    private void reportFailure(Throwable thrown) {
+        do {
+            try {
+                failed.accept(thrown);
+                return;
+            } catch (OutOfMemoryError again) {
+                Thread.interrupted();
+                LockSupport.parkNanos(this, RETRY_NANOS);
+            } catch (Throwable again) {
+                log(thrown, again);
+                return;
+            }
+        } while (!closed);
+    }
+
+    private void log(Throwable thrown, Throwable again) {
+        try {
+            LOG.error("{}: a task failed", thread.getName(), thrown);
+            LOG.error("{}: the handler for failures failed itself", thread.getName(), again);
+        } catch (Throwable unlogged) {
+            // Even logging failed. Carry on, because the node needs this thread to shut down.
+        }
+    }
+
+    /** A task and its due time. Ordered by time, then by submission. */
+    private static final class ScheduledTask implements Comparable<ScheduledTask> {
+        private final long until;
+        private final Runnable task;
+        private long order;
+        private volatile boolean cancelled;
+
+        ScheduledTask(long until, Runnable task) {
+            this.until = until;
+            this.task = task;
+        }
+
+        @Override
+        public int compareTo(ScheduledTask other) {
+            // The clock's origin is arbitrary, so compare differences.
+            int byTime = Long.signum(until - other.until);
+            return byTime != 0 ? byTime : Long.compare(order, other.order);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package dev.huck.raft.core.platform.jvm;
+
+import dev.huck.raft.core.platform.env.HeapMeter;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
+import java.util.List;
+
+/** Measures the old generation of the JVM's heap, or the whole heap with collectors that have no generations. */
+final class JvmHeapMeter implements HeapMeter {
+    private final List<MemoryPoolMXBean> pools = ManagementFactory.getMemoryPoolMXBeans().stream()
+            // Young-generation pools have no usage threshold.
+            .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+            .toList();
+
+    @Override
+    public long used() {
+        long used = 0;
+        for (MemoryPoolMXBean pool : pools) {
+            MemoryUsage usage = pool.getUsage();
+            used += usage == null ? 0 : usage.getUsed();
+        }
+        return used;
+    }
+
+    @Override
+    public long max() {
+        long most = 0;
+        for (MemoryPoolMXBean pool : pools) {
+            MemoryUsage usage = pool.getUsage();
+            most += usage == null || usage.getMax() < 0 ? Runtime.getRuntime().maxMemory() : usage.getMax();
+        }
+        return pools.isEmpty()
+                ? Long.MAX_VALUE
+                : Math.min(most, Runtime.getRuntime().maxMemory());
+    }
+
+    @Override
+    public void collect() {
+        ManagementFactory.getMemoryMXBean().gc();
+    }
+}

@@ -1,0 +1,68 @@
+package dev.huck.raft.core.platform.jvm;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * A node's metrics: named counters, which only go up, and latency histograms. Thread-safe and lock-free, but only one
+ * thread adds to each {@link LatencyHistogram}.
+ */
+public final class NodeMetrics {
+    private static final long MILLISECOND = 1_000_000;
+
+    private final ConcurrentHashMap<String, LongAdder> counters = new ConcurrentHashMap<>();
+    private final LatencyHistogram syncs = new LatencyHistogram(MILLISECOND, 14);
+    private final LatencyHistogram commits = new LatencyHistogram(MILLISECOND, 14);
+    private final Map<Long, LatencyHistogram> roundTrips = new ConcurrentHashMap<>();
+    private final Map<String, LatencyHistogram> commands = new ConcurrentHashMap<>();
+
+    public void add(String name, long amount) {
+        LongAdder counter = counters.get(name);
+        if (counter == null) {
+            counter = counters.computeIfAbsent(name, any -> new LongAdder());
+        }
+        counter.add(amount);
+    }
+
+    /** Returns a counter's value. */
+    public long get(String name) {
+        LongAdder counter = counters.get(name);
+        return counter == null ? 0 : counter.sum();
+    }
+
+    /** Returns all counters, sorted by name. */
+    public Map<String, Long> all() {
+        Map<String, Long> all = new TreeMap<>();
+        counters.forEach((name, counter) -> all.put(name, counter.sum()));
+        return all;
+    }
+
+    /** Durations of log syncs, recorded by the log thread. */
+    public LatencyHistogram syncs() {
+        return syncs;
+    }
+
+    /**
+     * Time from appending an entry to the leader's log until a majority has it, recorded by the event loop's thread.
+     */
+    public LatencyHistogram commits() {
+        return commits;
+    }
+
+    /** Round-trip times of heartbeats to a member, recorded by the event loop's thread. */
+    public LatencyHistogram roundTrips(long member) {
+        return roundTrips.computeIfAbsent(member, any -> newFineHistogram());
+    }
+
+    /** Execution times of clients' commands by command name, recorded by the state machine's thread. */
+    public Map<String, LatencyHistogram> commands() {
+        return commands;
+    }
+
+    /** Creates a histogram for durations that may be shorter than a millisecond. */
+    public static LatencyHistogram newFineHistogram() {
+        return new LatencyHistogram(MILLISECOND / 16, 17);
+    }
+}

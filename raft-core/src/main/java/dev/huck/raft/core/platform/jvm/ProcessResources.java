@@ -1,0 +1,72 @@
+package dev.huck.raft.core.platform.jvm;
+
+import dev.huck.raft.api.NodeEvent;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.EventThread;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The resources that exist once per process, however many Raft groups the process runs.
+ *
+ * @param environment clocks, threads, randomness and the locked directory
+ * @param options of the node
+ * @param transport the one port, for clients and peers
+ * @param files the thread that reads and writes snapshots and other files
+ * @param budget memory for commands and replies in progress
+ * @param metrics counters
+ * @param space monitors the disk space
+ * @param heap monitors the heap; null if the heap can't be measured
+ */
+public record ProcessResources(
+        Environment environment,
+        Options options,
+        Transport transport,
+        EventThread files,
+        ClientMemoryBudget budget,
+        NodeMetrics metrics,
+        DiskSpaceMonitor space,
+        @Nullable HeapMonitor heap) {
+
+    /** Creates the resources of a starting process, which take ownership of the environment and the transport. */
+    public static ProcessResources of(Environment environment, Options options, Transport transport) {
+        EventThread files = environment.newThread("files");
+        return new ProcessResources(
+                environment,
+                options,
+                transport,
+                files,
+                new ClientMemoryBudget(environment.memoryBudget(options.memoryBudgetBytes())),
+                new NodeMetrics(),
+                new DiskSpaceMonitor(environment, files, options.diskWarningBytes()),
+                environment
+                        .heap()
+                        .map(heap -> new HeapMonitor(heap, environment.newThread("heap"), environment::nanoTime))
+                        .orElse(null));
+    }
+
+    /**
+     * Starts monitoring the disk space.
+     *
+     * @param listener notified when disk space runs low or is sufficient again
+     */
+    public void start(Consumer<NodeEvent> listener) {
+        space.start(listener);
+    }
+
+    /** Closes the port and stops the monitors, once every group has stopped. The other threads keep running. */
+    public void stop() {
+        transport.close();
+        if (heap != null) {
+            heap.stop();
+        }
+        files.close();
+    }
+
+    /** Ends the remaining threads and unlocks the directory for the next node. Call after {@link #stop}. */
+    public void close() {
+        environment.close();
+    }
+}

@@ -1,0 +1,104 @@
+package dev.huck.raft.core.platform.jvm;
+
+import dev.huck.raft.api.Command;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The commands of this node's clients that took the state machine a long time to execute, for {@code SLOWLOG}.
+ * Thread-safe.
+ */
+public final class SlowLog {
+    /** Commands are shortened as in Redis, so that a long command does not fill the memory. */
+    private static final int MAX_ARGUMENTS = 32;
+
+    private static final int MAX_ARGUMENT_BYTES = 128;
+
+    /** The execution time in microseconds from which a command is logged; negative to log no command. */
+    public volatile long slowerThan = 10_000;
+    /** The maximum number of slow commands that are kept. */
+    public volatile long maxEntries = 128;
+
+    private final ArrayDeque<SlowLogEntry> entries = new ArrayDeque<>();
+    private long last;
+
+    /**
+     * One command in the slow log.
+     *
+     * @param number the entry's sequential id
+     * @param seconds when it ran, since the epoch
+     * @param words the command, shortened
+     * @param remote its client's address
+     */
+    public record SlowLogEntry(long number, long seconds, long micros, List<byte[]> words, String remote) {}
+
+    /** Whether a command that took this long belongs in the slow log. */
+    public boolean isSlow(long nanos) {
+        long threshold = slowerThan;
+        return threshold >= 0 && nanos / 1_000 >= threshold;
+    }
+
+    /**
+     * Adds a slow command.
+     *
+     * @param nanos how long it took
+     * @param wallNanos the wall clock
+     * @param client its address
+     */
+    public void add(Command command, long nanos, long wallNanos, Object client) {
+        synchronized (entries) {
+            long seconds = wallNanos / 1_000_000_000L;
+            entries.addFirst(new SlowLogEntry(last++, seconds, nanos / 1_000, words(command), client.toString()));
+            while (entries.size() > maxEntries) {
+                entries.removeLast();
+            }
+        }
+    }
+
+    private static List<byte[]> words(Command command) {
+        List<byte[]> words = new ArrayList<>();
+        words.add(text(command.name()));
+        int all = command.count() + 1;
+        int shown = all > MAX_ARGUMENTS ? MAX_ARGUMENTS - 1 : all;
+        for (int i = 0; i < shown - 1; i++) {
+            byte[] word = command.bytes(i);
+            int more = word.length - MAX_ARGUMENT_BYTES;
+            words.add(
+                    more <= 0
+                            ? word
+                            : text(new String(word, 0, MAX_ARGUMENT_BYTES, StandardCharsets.UTF_8) + "... (" + more
+                                    + " more bytes)"));
+        }
+        if (shown < all) {
+            words.add(text("... (" + (all - shown) + " more arguments)"));
+        }
+        return words;
+    }
+
+    private static byte[] text(String text) {
+        return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Returns the newest slow commands, newest first. */
+    public List<SlowLogEntry> newest(int count) {
+        synchronized (entries) {
+            return entries.stream().limit(count).toList();
+        }
+    }
+
+    /** Returns the number of commands in the slow log. */
+    public int size() {
+        synchronized (entries) {
+            return entries.size();
+        }
+    }
+
+    /** Removes all commands from the slow log. */
+    public void clear() {
+        synchronized (entries) {
+            entries.clear();
+        }
+    }
+}

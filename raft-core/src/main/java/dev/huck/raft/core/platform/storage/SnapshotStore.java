@@ -1,0 +1,548 @@
+package dev.huck.raft.core.platform.storage;
+
+import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.platform.env.Disk;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's snapshots: files {@code snapshots/term-index}. Sorting by name sorts them by age.
+ *
+ * <p><b>Durability.</b> A file gets its final name once it is synced, and counts as published once the name is synced
+ * too. Until then the previous snapshots stay, so a crash at any point leaves a state to start from. A snapshot found
+ * at startup counts once its name has been written and synced again.
+ *
+ * <p><b>Threading.</b> {@link #save} may be called by one thread at a time, and so may {@link #receive}; the two
+ * threads may differ. The other methods are thread-safe.
+ *
+ * <p><b>On failure.</b> A file that can't be written or synced is deleted, and another snapshot may be tried. After
+ * syncing a file name has failed, no later sync is trusted: every later save and receive is refused, and so is a start.
+ */
+public final class SnapshotStore implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotStore.class);
+    static final String FOLDER = "snapshots";
+    private static final String SAVED = FOLDER + "/save.tmp";
+    private static final String RECEIVED = FOLDER + "/receive.tmp";
+    /**
+     * Temporary name prefix of a snapshot whose name is being {@linkplain #rewriteName rewritten}; a file with this prefix is
+     * still a valid snapshot.
+     */
+    static final String REWRITE_PREFIX = FOLDER + "/renew-";
+
+    private static final String BAD = ".bad";
+    static final Pattern NAME = Pattern.compile(FOLDER + "/(\\d{19})-(\\d{19})");
+
+    private static final Comparator<SnapshotInfo> NEWEST_FIRST =
+            Comparator.comparing(SnapshotInfo::name).reversed();
+
+    private final Disk disk;
+    private final int retainCount;
+    private volatile List<SnapshotInfo> published = List.of();
+    /** The snapshots from which chunks were read for sending since the newest snapshot was published. */
+    private final Set<LogPosition> sending = new HashSet<>();
+
+    private @Nullable IncomingSnapshot incoming;
+    private volatile @Nullable IOException failure;
+
+    /** Restores a state from the content of a snapshot. */
+    @FunctionalInterface
+    public interface SnapshotRestorer {
+        /**
+         * Reads the state from the snapshot's content.
+         *
+         * @param in ends where the snapshot does
+         * @throws IOException if the data is invalid or can't be read
+         */
+        void restore(DataInput in) throws IOException;
+    }
+
+    /**
+     * A published snapshot.
+     *
+     * @param position the last entry that its state covers
+     * @param configuration the configuration at that entry
+     * @param stamp the replicated time there: nanoseconds since the epoch
+     * @param length of the whole file in bytes
+     * @param name of the file, with its folder
+     * @param digest the digest of all entries applied up to that entry
+     */
+    public record SnapshotInfo(
+            LogPosition position, Configuration configuration, long stamp, long length, String name, long digest) {}
+
+    /**
+     * A chunk of a published snapshot.
+     *
+     * @param info the snapshot
+     * @param offset where the chunk begins
+     * @param bytes the chunk; never empty
+     */
+    @SuppressWarnings("ArrayRecordComponent") // these records are never compared, so array equality does not matter
+    public record SnapshotChunk(SnapshotInfo info, long offset, byte[] bytes) {}
+
+    /**
+     * The result of receiving a chunk.
+     *
+     * @param next offset of the next chunk; 0 to start again
+     * @param published the snapshot, once it is complete and durable
+     */
+    public record ChunkReceipt(long next, @Nullable SnapshotInfo published) {}
+
+    private SnapshotStore(Disk disk, int retainCount) {
+        this.disk = disk;
+        this.retainCount = retainCount;
+    }
+
+    /**
+     * Finds existing snapshots, and deletes files that a crash left unfinished. Checks the header of each file, but not
+     * its content: {@link #restore} does that, and so does reading the first chunk to send.
+     *
+     * @param disk the node's directory
+     * @param retainCount how many to keep; at least 1
+     * @return the snapshots
+     * @throws IOException if the folder can't be read, or a file is of a newer version of Huck
+     */
+    public static SnapshotStore open(Disk disk, int retainCount) throws IOException {
+        if (retainCount < 1) {
+            throw new IllegalArgumentException("at least one snapshot must be kept, not " + retainCount);
+        }
+        SnapshotStore files = new SnapshotStore(disk, retainCount);
+        files.find();
+        return files;
+    }
+
+    private void find() throws IOException {
+        List<SnapshotInfo> found = new ArrayList<>();
+        List<String> all = disk.list(FOLDER);
+        for (String listed : all) {
+            String name = finishNameRewrite(listed, all);
+            if (name.equals(SAVED) || name.equals(RECEIVED)) {
+                disk.delete(name);
+            } else if (NAME.matcher(name).matches()) {
+                SnapshotInfo info = describe(name);
+                if (info == null) {
+                    setAside(name);
+                } else {
+                    found.add(info);
+                }
+            }
+        }
+        if (!found.isEmpty()) {
+            // The node may have crashed between a rename and its sync. Make the names durable, because the log may be
+            // compacted on the strength of these snapshots.
+            for (SnapshotInfo info : found) {
+                rewriteName(info.name());
+            }
+            forceNames();
+        }
+        // Delete no snapshot yet, however many there are: the content of the newest one has not been checked.
+        found.sort(NEWEST_FIRST);
+        published = List.copyOf(found);
+    }
+
+    /**
+     * Makes the file system write a snapshot's directory entry again. If the sync after the first rename failed, the
+     * operating system still shows the name, and the next sync may succeed although the name is not on disk. A failed
+     * sync need not be remembered, as every start does this: two renames, and no data is copied.
+     */
+    private void rewriteName(String name) throws IOException {
+        String meanwhile = REWRITE_PREFIX + name.substring(FOLDER.length() + 1);
+        disk.rename(name, meanwhile);
+        disk.rename(meanwhile, name);
+    }
+
+    /** Completes a rewrite of a snapshot's name that a crash interrupted between the two renames. */
+    private String finishNameRewrite(String listed, List<String> all) throws IOException {
+        String name =
+                listed.startsWith(REWRITE_PREFIX) ? FOLDER + "/" + listed.substring(REWRITE_PREFIX.length()) : listed;
+        if (name.equals(listed) || !NAME.matcher(name).matches()) {
+            return listed;
+        }
+        if (all.contains(
+                name)) { // The directory was copied between the two renames. The file with the final name is complete.
+            disk.delete(listed);
+            return listed;
+        }
+        disk.rename(listed, name);
+        return name;
+    }
+
+    private @Nullable SnapshotInfo describe(String name) throws IOException {
+        try (Disk.File file = disk.open(name)) {
+            SnapshotHeader header = SnapshotHeader.decode(SnapshotHeader.read(file, name), name);
+            if (!name(header.position()).equals(name)) {
+                throw new CorruptSnapshotException(name, "it covers " + header.position());
+            }
+            return info(header, file.length(), name);
+        } catch (CorruptSnapshotException e) {
+            LOG.error("{}; setting it aside", e.getMessage());
+            return null;
+        }
+    }
+
+    static SnapshotInfo info(SnapshotHeader header, long length, String name) {
+        return new SnapshotInfo(
+                header.position(), header.configuration(), header.stamp(), length, name, header.digest());
+    }
+
+    static String name(LogPosition position) {
+        return FOLDER + '/' + padded(position.term()) + '-' + padded(position.index());
+    }
+
+    /** Pads a number to the length of the largest long, so that file names sort like numbers. */
+    private static String padded(long number) {
+        String digits = Long.toString(number);
+        return "0".repeat(19 - digits.length()) + digits;
+    }
+
+    /**
+     * Returns the newest snapshot.
+     *
+     * @return null if there is none
+     */
+    public @Nullable SnapshotInfo newest() {
+        List<SnapshotInfo> all = published;
+        return all.isEmpty() ? null : all.get(0);
+    }
+
+    /**
+     * Returns all snapshots.
+     *
+     * @return the newest first
+     */
+    public List<SnapshotInfo> all() {
+        return published;
+    }
+
+    /**
+     * Writes and publishes a snapshot, then deletes the oldest snapshots beyond the number to keep. Does not
+     * {@linkplain Snapshot#discard discard} the captured state.
+     *
+     * @param position the last entry that the state covers
+     * @param configuration the configuration at that entry
+     * @param stamp the replicated time at that entry
+     * @param digest the digest of all entries applied up to that entry
+     * @param snapshot the captured state
+     * @return the durable snapshot; or the newest existing one, if that is at least as new
+     * @throws IOException if it could not be written or synced; nothing is published
+     */
+    public SnapshotInfo save(
+            LogPosition position, Configuration configuration, long stamp, long digest, Snapshot snapshot)
+            throws IOException {
+        checkUsable();
+        SnapshotInfo newest = newest();
+        if (newest != null && newest.position().index() >= position.index()) {
+            return newest;
+        }
+        boolean done = false;
+        try {
+            SnapshotHeader header = new SnapshotHeader(position, configuration, stamp, digest);
+            long length = write(header, snapshot);
+            SnapshotInfo info = publish(SAVED, header, length);
+            done = true;
+            return info;
+        } finally {
+            if (!done) {
+                deleteQuietly(SAVED);
+            }
+        }
+    }
+
+    private long write(SnapshotHeader header, Snapshot snapshot) throws IOException {
+        try (Disk.File file = disk.open(SAVED)) {
+            file.truncate(0);
+            SnapshotOutputStream blocks = new SnapshotOutputStream(file, header.encode());
+            DataOutputStream out = new DataOutputStream(blocks);
+            snapshot.writeTo(out);
+            long length = blocks.finish();
+            file.force();
+            return length;
+        }
+    }
+
+    /**
+     * Restores a state from a snapshot. Every byte is verified before the state sees it, but only the end proves the
+     * file complete, so discard the state if this fails.
+     *
+     * @param info the snapshot
+     * @param target the empty state to restore into
+     * @throws CorruptSnapshotException if the file is damaged, truncated or too long
+     * @throws IOException if the state rejected the data, the file is gone, or reading failed
+     */
+    public void restore(SnapshotInfo info, SnapshotRestorer target) throws IOException {
+        try (Disk.File file = openPublished(info)) {
+            restore(checked(file, info), target);
+        }
+    }
+
+    static void restore(SnapshotInputStream in, SnapshotRestorer target) throws IOException {
+        try {
+            target.restore(new DataInputStream(in));
+        } catch (IOException | RuntimeException e) {
+            // If the file is damaged, report the damage instead of the state machine's resulting exception.
+            in.throwDamage();
+            throw e;
+        }
+        in.verifyRest();
+    }
+
+    private static SnapshotInputStream checked(Disk.File file, SnapshotInfo info) throws IOException {
+        SnapshotInputStream in = new SnapshotInputStream(file, info.name());
+        if (!in.header().position().equals(info.position())) {
+            throw new CorruptSnapshotException(
+                    info.name(), "it covers " + in.header().position());
+        }
+        return in;
+    }
+
+    /**
+     * Reads a snapshot chunk to send to a peer. The whole file is verified before the first chunk, as the receiver
+     * would reject a damaged file only at the end.
+     *
+     * @param wanted the snapshot; if it no longer exists, the newest is read from its beginning
+     * @param offset where the chunk begins; if outside the file, its beginning
+     * @param maxBytes the longest chunk; at least 1
+     * @return null if there is no snapshot
+     * @throws CorruptSnapshotException if the file is damaged; it is set aside, and a new snapshot should be taken
+     * @throws IOException if reading failed
+     */
+    public @Nullable SnapshotChunk read(LogPosition wanted, long offset, int maxBytes) throws IOException {
+        SnapshotInfo info;
+        long from;
+        synchronized (this) {
+            info = find(wanted);
+            from = info != null && offset > 0 && offset < info.length() ? offset : 0;
+            if (info == null) {
+                info = newest();
+            }
+            if (info == null) {
+                return null;
+            }
+            sending.add(info.position());
+        }
+        try (Disk.File file = openPublished(info)) {
+            return read(file, info, from, maxBytes);
+        } catch (CorruptSnapshotException e) {
+            discardBad(info);
+            throw e;
+        }
+    }
+
+    /**
+     * Reads a part of a snapshot's file. If the part is at offset 0, the whole file is verified first.
+     *
+     * @param info the snapshot
+     * @param from where the part begins
+     * @param length its length; nothing after the end of the file
+     * @return the bytes
+     * @throws IOException if the file is damaged, was replaced by newer snapshots, or can't be read
+     */
+    public byte[] read(SnapshotInfo info, long from, int length) throws IOException {
+        if (length == 0) {
+            return new byte[0];
+        }
+        SnapshotChunk chunk = read(info.position(), from, length);
+        if (chunk == null || !chunk.info().equals(info)) {
+            throw new IOException("this snapshot was replaced by newer ones");
+        }
+        return chunk.bytes();
+    }
+
+    private static SnapshotChunk read(Disk.File file, SnapshotInfo info, long from, int maxBytes) throws IOException {
+        if (from == 0) {
+            checked(file, info).verifyRest();
+        }
+        byte[] bytes = new byte[(int) Math.min(maxBytes, info.length() - from)];
+        if (!FileReads.tryReadFully(file, from, bytes, 0, bytes.length)) {
+            throw new CorruptSnapshotException(info.name(), "it has shrunk below " + info.length());
+        }
+        return new SnapshotChunk(info, from, bytes);
+    }
+
+    /**
+     * Receives a chunk of a snapshot from a leader, in order only. After the last chunk, the whole file is verified,
+     * synced and published. If it is damaged, it is deleted and requested again from the beginning.
+     *
+     * @param position the last entry that it covers
+     * @param total its length in bytes
+     * @param offset the chunk's offset; offset 0 of a snapshot other than the one being received starts a new transfer
+     * @param bytes the chunk
+     * @return the offset that the sender is to send next, and the snapshot once it is published
+     * @throws IOException if it could not be written or synced; what was received is deleted
+     */
+    public ChunkReceipt receive(LogPosition position, long total, long offset, byte[] bytes) throws IOException {
+        checkUsable();
+        SnapshotInfo there = find(position);
+        if (there != null) {
+            return new ChunkReceipt(there.length(), there);
+        }
+        IncomingSnapshot current = incoming;
+        if (current == null || !current.is(position, total)) {
+            if (offset != 0 || total < 1) {
+                return new ChunkReceipt(0, null);
+            }
+            dropIncoming();
+            current = IncomingSnapshot.begin(position, total, disk.open(RECEIVED));
+            incoming = current;
+        }
+        if (offset != current.next()) {
+            return new ChunkReceipt(current.next(), null);
+        }
+        boolean wantsMore = false;
+        try {
+            if (!current.append(bytes)) {
+                return new ChunkReceipt(0, null);
+            }
+            wantsMore = !current.isComplete();
+            return wantsMore ? new ChunkReceipt(current.next(), null) : finish(current);
+        } finally {
+            if (!wantsMore) {
+                dropIncoming();
+            }
+        }
+    }
+
+    private ChunkReceipt finish(IncomingSnapshot complete) throws IOException {
+        try {
+            SnapshotHeader header = complete.finish(RECEIVED);
+            complete.close();
+            return new ChunkReceipt(complete.next(), publish(RECEIVED, header, complete.next()));
+        } catch (CorruptSnapshotException e) {
+            LOG.warn("a received snapshot is damaged and requested again: {}", e.getMessage());
+            return new ChunkReceipt(0, null);
+        }
+    }
+
+    /** Deletes the snapshot that is being received, unless it has been published. */
+    private void dropIncoming() throws IOException {
+        IncomingSnapshot dropped = incoming;
+        incoming = null;
+        if (dropped != null) {
+            dropped.close();
+            deleteQuietly(RECEIVED);
+        }
+    }
+
+    private synchronized SnapshotInfo publish(String temporary, SnapshotHeader header, long length) throws IOException {
+        checkUsable();
+        SnapshotInfo there = find(header.position());
+        if (there != null) {
+            deleteQuietly(temporary); // This node saved the same snapshot itself while receiving it.
+            return there;
+        }
+        String name = name(header.position());
+        disk.rename(temporary, name);
+        forceNames();
+        SnapshotInfo info = info(header, length, name);
+        add(info);
+        return info;
+    }
+
+    private void forceNames() throws IOException {
+        try {
+            disk.forceFolder(FOLDER);
+            disk.forceFolder("");
+        } catch (IOException e) {
+            failure = e;
+            throw e;
+        }
+    }
+
+    private synchronized void add(SnapshotInfo info) {
+        List<SnapshotInfo> all = new ArrayList<>(published);
+        all.add(info);
+        all.sort(NEWEST_FIRST);
+        List<SnapshotInfo> keep = new ArrayList<>(all.subList(0, Math.min(retainCount, all.size())));
+        // Keep snapshots that are being sent, or the receiving node would have to start again and again.
+        all.stream()
+                .filter(old -> !keep.contains(old) && sending.contains(old.position()))
+                .forEach(keep::add);
+        sending.clear();
+        published = List.copyOf(keep);
+        all.removeAll(keep);
+        all.forEach(old -> deleteQuietly(old.name()));
+    }
+
+    /**
+     * Renames a damaged snapshot, so that the previous snapshot becomes the newest. Only the last damaged file is kept.
+     *
+     * @param info found to be damaged by {@link #restore}; nothing happens if it no longer exists
+     * @throws IOException if it can't be renamed
+     */
+    public synchronized void discardBad(SnapshotInfo info) throws IOException {
+        if (published.contains(info)) {
+            List<SnapshotInfo> rest = new ArrayList<>(published);
+            rest.remove(info);
+            published = List.copyOf(rest);
+            setAside(info.name());
+        }
+    }
+
+    private void setAside(String name) throws IOException {
+        for (String other : disk.list(FOLDER)) {
+            if (other.endsWith(BAD)) {
+                disk.delete(other);
+            }
+        }
+        disk.rename(name, name + BAD);
+        forceNames();
+    }
+
+    private @Nullable SnapshotInfo find(LogPosition position) {
+        for (SnapshotInfo info : published) {
+            if (info.position().equals(position)) {
+                return info;
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Opens a published snapshot under the same lock as {@link #add}, because opening a file that was just deleted
+     * would create an empty one.
+     */
+    private synchronized Disk.File openPublished(SnapshotInfo info) throws IOException {
+        if (!published.contains(info)) {
+            throw new IOException("snapshot file " + info.name() + " was replaced by a newer one");
+        }
+        return disk.open(info.name());
+    }
+
+    private void checkUsable() throws IOException {
+        if (failure != null) {
+            throw new IOException(
+                    "the name of an earlier snapshot could not be synced, so later ones are refused", failure);
+        }
+    }
+
+    /** A file that can't be deleted only takes space; the next start tries again. */
+    private void deleteQuietly(String name) {
+        try {
+            disk.delete(name);
+        } catch (IOException e) {
+            LOG.warn("can't delete the file {}: {}", name, e.toString());
+        }
+    }
+
+    /**
+     * Deletes a partly received snapshot.
+     *
+     * @throws IOException if closing its file failed
+     */
+    @Override
+    public void close() throws IOException {
+        dropIncoming();
+    }
+}

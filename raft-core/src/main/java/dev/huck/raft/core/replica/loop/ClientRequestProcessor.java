@@ -1,0 +1,585 @@
+package dev.huck.raft.core.replica.loop;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Redirect;
+import dev.huck.raft.api.Role;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.consensus.Raft;
+import dev.huck.raft.core.consensus.RaftEffect;
+import dev.huck.raft.core.consensus.RaftEvent;
+import dev.huck.raft.core.engine.ClientRequest;
+import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.engine.ReplicationErrors;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.RejectionReason;
+import dev.huck.raft.core.model.entry.CommandOrigin;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.model.message.ForwardingMessage;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.replica.blocking.BlockedCommandReorderer;
+import dev.huck.raft.core.replica.forwarding.ForwardingClient;
+import dev.huck.raft.core.replica.proposal.GroupCommit;
+import dev.huck.raft.core.replica.proposal.LargeEntryEncoder;
+import dev.huck.raft.core.replica.proposal.WakeupBatcher;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves clients' commands through the event loop: into the consensus core, in as few log entries and ReadIndex rounds
+ * as possible, and on to the state machine thread with their outcome. Runs only on the event-loop thread, unless stated
+ * otherwise.
+ */
+public final class ClientRequestProcessor {
+    private static final int MAX_COMMANDS_PER_ENTRY = 1024;
+    private static final long MAX_BYTES_PER_ENTRY = 1 << 20;
+    /** Smaller entries are not compressed, because a sync and a round trip dominate their cost anyway. */
+    private static final long MIN_COMPRESSED_BYTES = 16 << 10;
+    /** Larger entries are not compressed, because compression needs three times their memory. */
+    private static final long MAX_COMPRESSED_BYTES = 64 << 20;
+
+    private static final long TIMEOUT_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final String STOPPING = "CLUSTERDOWN the node is stopping; nothing was done";
+
+    private final Environment environment;
+    private final Options options;
+    private final EventThread thread;
+    private final Raft raft;
+    private final ReplicatedMachine machine;
+    private final Supplier<HuckException> notLeader;
+    private final ForwardingClient forwarder;
+    private final PendingRequests pending = new PendingRequests();
+    private final GroupCommit groupCommit;
+    private final LargeEntryEncoder largeEntries;
+    private final BlockedCommandReorderer reorderer = new BlockedCommandReorderer();
+    /** The writes queued for the next entry, and since when the first of them has been queued. */
+    private List<ClientRequest> writes = new ArrayList<>();
+
+    private long writesSince;
+    private long writesBytes;
+    /** Whether a timer is set to check the queued writes again, and when the timer fires. */
+    private boolean recheckScheduled;
+
+    private long recheckAt;
+    private List<ClientRequest> reads = new ArrayList<>();
+    private final Consumer<Runnable> eventLoop;
+    private boolean sweeping;
+    /** The number of the last batch of writes or reads that was passed to the consensus core. */
+    private long lastBatch;
+    /** The batch number, always negative, of the pending request for the commit index; 0 if no request is pending. */
+    private long refreshBatch;
+
+    private long lastRefreshBatch;
+    private long askedAt;
+    private long refreshDeadline;
+    private boolean stopped;
+
+    ClientRequestProcessor(
+            ProcessResources host,
+            EventThread thread,
+            Raft raft,
+            ReplicatedMachine machine,
+            Supplier<HuckException> notLeader,
+            Consumer<Runnable> eventLoop,
+            Consumer<ForwardingMessage> send) {
+        this.environment = host.environment();
+        this.options = host.options();
+        this.thread = thread;
+        this.raft = raft;
+        this.machine = machine;
+        this.notLeader = notLeader;
+        this.eventLoop = eventLoop;
+        this.forwarder = new ForwardingClient(
+                environment,
+                thread,
+                options,
+                raft,
+                send,
+                this::fail,
+                this::refuse,
+                machine::resolveFromLog,
+                this::returnOutOfOrder,
+                this::relayed,
+                eventLoop);
+        this.refreshDeadline = environment.nanoTime();
+        this.groupCommit = new GroupCommit(raft);
+        this.largeEntries =
+                new LargeEntryEncoder(() -> environment.newThread("entries"), eventLoop, this::submitQueued);
+    }
+
+    /** Queues newly arrived requests as writes, reads or commands to forward. */
+    void add(List<ClientRequest> requests) {
+        if (writes.isEmpty()) {
+            writesSince = environment.nanoTime();
+        }
+        updateReordering();
+        for (ClientRequest request : requests) {
+            if (request.isForwarded()) {
+                forwarder.add(request);
+            } else if (request.isWrite()) {
+                if (reorderer.wouldBeOvertakenBy(request)) {
+                    endReordering();
+                }
+                if (!reorderer.tryHold(request)) {
+                    addWrite(request);
+                }
+            } else {
+                reads.add(request);
+            }
+        }
+    }
+
+    private void addWrite(ClientRequest write) {
+        writes.add(write);
+        writesBytes += command(write).encodedLength();
+    }
+
+    /** Records the ranks of the blocked commands that the first entry of a term has cancelled. */
+    void onBlockedCommandsCancelled(long term, List<Long> ranks) {
+        updateReordering();
+        reorderer.onCancelled(term, ranks);
+    }
+
+    private void updateReordering() {
+        long leaderTerm = raft.role() == Role.LEADER ? raft.term() : 0;
+        long now = environment.nanoTime();
+        if (reorderer.isDue(leaderTerm, now)) {
+            endReordering();
+        }
+        // In the other redirect modes, the clients of cancelled commands get an error, so no command is sent again.
+        if (leaderTerm != 0 && !reorderer.hasBegun(leaderTerm) && options.redirect() == Redirect.FORWARD) {
+            long patience = raft.configuration().settings().electionMinNanos();
+            reorderer.begin(leaderTerm, now + patience);
+            thread.schedule(patience, () -> eventLoop.accept(() -> {}));
+        }
+    }
+
+    private void endReordering() {
+        if (writes.isEmpty()) {
+            writesSince = environment.nanoTime();
+        }
+        reorderer.releaseInOrder().forEach(this::addWrite);
+    }
+
+    /** Passes the queued requests to the consensus core, in as few log entries and ReadIndex rounds as possible. */
+    void submitQueued() {
+        updateReordering();
+        long now = environment.nanoTime();
+        groupCommit.checkCommitted(writes.size(), now);
+        if (writes.isEmpty() && reads.isEmpty() && forwarder.isEmpty()) {
+            return;
+        }
+        long deadline = now + options.requestTimeout().toNanos();
+        if (!forwarder.isEmpty()) {
+            forwarder.flush();
+        }
+        writes = returnOutOfOrder(failWrongTerm(writes));
+        reads = returnOutOfOrder(failWrongTerm(reads));
+        // Writes wait until a leadership transfer has ended, and until it is known whether the previous leader accepted
+        // the commands forwarded before them.
+        if (raft.transferee() == 0 && (raft.role() != Role.LEADER || forwarder.isEmpty())) {
+            proposeWrites(now, deadline);
+        }
+        if (!reads.isEmpty()) {
+            submitReads(now, deadline);
+            reads = new ArrayList<>();
+        }
+        if (!isIdle()) {
+            scheduleTimeoutCheck();
+        }
+    }
+
+    /** Ends an event-loop iteration, and sets how many requests may queue in the mailbox without waking the loop. */
+    void endIteration(WakeupBatcher patience) {
+        pending.endIteration();
+        int maxWrites = groupCommit.commandsBeforeWakeup(writes.size(), MAX_COMMANDS_PER_ENTRY, environment.nanoTime());
+        patience.setLimits(maxWrites, raft.confirmsReads() ? Integer.MAX_VALUE : 0);
+    }
+
+    private void proposeWrites(long now, long deadline) {
+        int from = 0;
+        while (from < writes.size()) {
+            boolean full = writes.size() - from >= MAX_COMMANDS_PER_ENTRY || writesBytes >= MAX_BYTES_PER_ENTRY;
+            if (!full && waitsForMore(now)) {
+                break;
+            }
+            List<ClientRequest> next = nextEntry(from);
+            List<Command> commands = new ArrayList<>(next.size());
+            long bytes = 0;
+            for (ClientRequest write : next) {
+                commands.add(command(write));
+                bytes += command(write).encodedLength();
+            }
+            boolean compress = bytes >= MIN_COMPRESSED_BYTES && bytes <= MAX_COMPRESSED_BYTES && compresses();
+            boolean encodeOffLoop = compress || isLarge(next.get(0));
+            List<@Nullable CommandOrigin> origins = origins(next);
+            byte[] encoded = encodeOffLoop
+                    ? largeEntries.take(next, commands, origins, compress)
+                    : origins.isEmpty() ? null : LogEntryCodec.commands(0, 0, commands, origins);
+            if (encodeOffLoop && encoded == null) {
+                break;
+            }
+            writesBytes -= bytes;
+            RaftEvent.Propose propose = new RaftEvent.Propose(
+                    ++lastBatch,
+                    commands,
+                    environment.wallNanos(),
+                    environment.random().nextLong(),
+                    encoded);
+            propose(propose, next, now, deadline + raft.limits().extraTimeoutFor(bytes));
+            groupCommit.onProposed(next.size(), now);
+            from += next.size();
+        }
+        if (from > 0) {
+            writes = new ArrayList<>(writes.subList(from, writes.size()));
+            writesSince = now;
+            writesBytes = writes.isEmpty()
+                    ? 0
+                    : writesBytes; // Reset the byte count, as some writes may have been removed from the queue without
+            // being subtracted.
+        }
+    }
+
+    /**
+     * Proposes a batch. The consensus core either appends an entry at once, or rejects the batch and gives the reason
+     * in an effect.
+     */
+    private void propose(RaftEvent.Propose event, List<ClientRequest> requests, long now, long deadline) {
+        long before = raft.last().index();
+        raft.step(now, event);
+        LogPosition last = raft.last();
+        if (last.index() > before) {
+            pending.proposed(last, requests, deadline);
+        } else {
+            pending.addBatch(event.batch(), requests, deadline);
+        }
+    }
+
+    /**
+     * Returns the writes of the next entry: those already being encoded, or as many as fit. A large write gets an entry
+     * of its own.
+     */
+    private List<ClientRequest> nextEntry(int from) {
+        List<ClientRequest> begun = largeEntries.encodingWrites();
+        int to = from + begun.size();
+        if (to > from && to <= writes.size() && begun.equals(writes.subList(from, to))) {
+            return begun;
+        }
+        to = from;
+        long bytes = 0;
+        do {
+            bytes += command(writes.get(to++)).encodedLength();
+        } while (to < writes.size()
+                && to - from < MAX_COMMANDS_PER_ENTRY
+                && bytes < MAX_BYTES_PER_ENTRY
+                && !isLarge(writes.get(from))
+                && !isLarge(writes.get(to)));
+        return List.copyOf(writes.subList(from, to));
+    }
+
+    /** Whether entries may be compressed, which requires that all members can read compressed entries. */
+    private boolean compresses() {
+        return options.compression()
+                && raft.role() == Role.LEADER
+                && raft.configuration().protocol() >= 3;
+    }
+
+    /** Returns the origins of the writes; empty if no write has an origin, or if not all members can read origins. */
+    private List<@Nullable CommandOrigin> origins(List<ClientRequest> next) {
+        boolean hasOrigins = false;
+        for (ClientRequest write : next) {
+            hasOrigins |= write.origin() != null;
+        }
+        if (!hasOrigins || raft.configuration().protocol() < 3) {
+            return List.of();
+        }
+        List<@Nullable CommandOrigin> origins = new ArrayList<>(next.size());
+        next.forEach(write -> origins.add(write.origin()));
+        return origins;
+    }
+
+    /** Whether a command exceeds the usual size of an append message. Such a command gets an entry of its own. */
+    private boolean isLarge(ClientRequest write) {
+        return raft.role() == Role.LEADER
+                && command(write).encodedLength() > raft.limits().appendBytes();
+    }
+
+    private static Command command(ClientRequest write) {
+        return Objects.requireNonNull(write.command());
+    }
+
+    private boolean waitsForMore(long now) {
+        if (groupCommit.waitsForCommit(writesSince, now)) {
+            return true; // The commit leads to another call of this method, and so does each heartbeat.
+        }
+        long left = groupCommit.remainingClientWaitNanos(writes.size(), now);
+        if (left > 0 && (!recheckScheduled || now + left - recheckAt < 0)) {
+            recheckScheduled = true;
+            recheckAt = now + left;
+            thread.schedule(left, () -> {
+                recheckScheduled = false;
+                eventLoop.accept(() -> {});
+            });
+        }
+        return left > 0;
+    }
+
+    /** Fails the forwarded requests that were accepted in another term, and returns the remaining requests. */
+    private List<ClientRequest> failWrongTerm(List<ClientRequest> requests) {
+        List<ClientRequest> late = new ArrayList<>();
+        for (ClientRequest request : requests) {
+            long term = request.term();
+            if (term != 0 && (term != raft.term() || raft.role() != Role.LEADER)) {
+                late.add(request);
+            }
+        }
+        if (late.isEmpty()) {
+            return requests;
+        }
+        fail(late, ReplicationErrors.LEADER_CHANGED);
+        List<ClientRequest> rest = new ArrayList<>(requests);
+        rest.removeAll(late);
+        return rest;
+    }
+
+    /**
+     * Hands back for a retry the requests that would overtake earlier, already handed-back commands of their
+     * connection, and returns the remaining requests.
+     */
+    private List<ClientRequest> returnOutOfOrder(List<ClientRequest> requests) {
+        if (requests.stream().allMatch(ClientRequest::isInOrder)) {
+            return requests;
+        }
+        List<ClientRequest> rest = new ArrayList<>();
+        List<ClientRequest> early = new ArrayList<>();
+        for (ClientRequest request : requests) {
+            if (request.isInOrder()) {
+                rest.add(request);
+            } else {
+                request.willReturn();
+                early.add(request);
+            }
+        }
+        machine.returnRequests(early);
+        return rest;
+    }
+
+    private void relayed(ClientRequest request, long index, byte[] reply) {
+        machine.relayReply(request, index, reply);
+    }
+
+    void abandoned(ClientRequest request) {
+        forwarder.abandoned(request);
+    }
+
+    void forwarding(ForwardingMessage.LinkOpened reply) {
+        forwarder.opened(reply);
+    }
+
+    void forwarding(ForwardingMessage.ReplyBatch answers) {
+        forwarder.answered(answers);
+    }
+
+    void forwarding(ForwardingMessage.LinkClosed notice) {
+        forwarder.closed(notice);
+    }
+
+    private void submitReads(long now, long deadline) {
+        List<ClientRequest> leased = new ArrayList<>();
+        List<ClientRequest> confirmed = new ArrayList<>();
+        boolean lease = raft.role() == Role.LEADER && now - raft.leaseUntil() < 0;
+        for (ClientRequest read : reads) {
+            (lease && read.consistency() == Consistency.MEDIUM ? leased : confirmed).add(read);
+        }
+        if (!leased.isEmpty()) {
+            machine.readReady(leased, raft.commitIndex(), raft.term());
+        }
+        if (!confirmed.isEmpty()) {
+            boolean anywhere = options.followerReads() || options.forward();
+            pending.addBatch(++lastBatch, confirmed, deadline);
+            raft.step(now, new RaftEvent.Read(lastBatch, anywhere));
+        }
+    }
+
+    void rejected(RaftEffect.Rejected rejected) {
+        if (rejected.batch() < 0) {
+            onRefreshRejected();
+            return;
+        }
+        List<ClientRequest> requests = pending.removeBatch(rejected.batch());
+        if (requests != null) {
+            refuse(requests, rejected.reason());
+        }
+    }
+
+    void readReady(RaftEffect.ReadReady ready) {
+        if (ready.batch() < 0) {
+            refreshBatch = 0;
+            machine.onCommitIndexConfirmed(ready.index(), askedAt);
+            return;
+        }
+        List<ClientRequest> requests = pending.removeBatch(ready.batch());
+        if (requests != null) {
+            machine.readReady(requests, ready.index(), 0);
+        }
+    }
+
+    /**
+     * Requests the current commit index for a read with bounded staleness. Only one request is pending at a time, and a
+     * rejected request is retried for one election timeout.
+     */
+    void refresh() {
+        refreshDeadline =
+                environment.nanoTime() + raft.configuration().settings().electionMinNanos();
+        requestCommitIndex();
+    }
+
+    private void requestCommitIndex() {
+        if (refreshBatch == 0 && !stopped) {
+            refreshBatch = --lastRefreshBatch;
+            askedAt = environment.nanoTime();
+            raft.step(askedAt, new RaftEvent.Read(refreshBatch, true));
+        }
+    }
+
+    private void onRefreshRejected() {
+        refreshBatch = 0;
+        if (environment.nanoTime() - refreshDeadline < 0 && !stopped) {
+            thread.schedule(
+                    raft.configuration().settings().heartbeatNanos(), () -> eventLoop.accept(this::requestCommitIndex));
+        }
+    }
+
+    /**
+     * Fails the writes whose entries were overwritten on this node. Their outcome is unknown, as the entries may still
+     * exist on other nodes.
+     */
+    void overwritten(long from) {
+        fail(pending.overwritten(from), ReplicationErrors.UNKNOWN);
+    }
+
+    boolean isIdle() {
+        return pending.isEmpty() && forwarder.isEmpty() && writes.isEmpty() && reorderer.isEmpty();
+    }
+
+    /** Returns the bytes of forwarded commands in flight to the leader, excluding the newest command. */
+    public long forwardedBytesExceptNewest() {
+        return forwarder.sentBytesExceptNewest();
+    }
+
+    void stop() {
+        stopped = true;
+        forwarder.stop(STOPPING);
+        largeEntries.stop();
+        endReordering();
+        fail(writes, STOPPING);
+        writes = new ArrayList<>();
+        fail(reads, "CLUSTERDOWN the node is stopping; nothing was read");
+        reads = new ArrayList<>();
+        pending.endIteration(); // An exception may have interrupted the last event-loop iteration.
+        fail(pending.overwritten(0), ReplicationErrors.UNKNOWN);
+        fail(pending.removeAllBatches(), "CLUSTERDOWN the node is stopping; nothing was read");
+    }
+
+    /** Passes committed entries to the state machine, together with the requests that proposed them. */
+    void apply(List<LogEntry> entries) {
+        List<ClientRequest @Nullable []> requests = new ArrayList<>(entries.size());
+        List<ClientRequest> lost = new ArrayList<>();
+        for (LogEntry entry : entries) {
+            ClientRequest[] mine = pending.committed(entry, lost);
+            requests.add(mine);
+        }
+        if (!lost.isEmpty()) {
+            fail(lost, ReplicationErrors.UNKNOWN);
+        }
+        machine.apply(entries, requests);
+    }
+
+    private void scheduleTimeoutCheck() {
+        if (!sweeping) {
+            sweeping = true;
+            thread.schedule(TIMEOUT_CHECK_NANOS, () -> {
+                sweeping = false;
+                long now = environment.nanoTime();
+                fail(pending.overdueWrites(now), ReplicationErrors.UNKNOWN);
+                fail(
+                        pending.overdueReads(now),
+                        "CLUSTERDOWN leadership could not be confirmed in time; nothing was read");
+                forwarder.expire(now);
+                if (!isIdle() && !stopped) {
+                    scheduleTimeoutCheck();
+                }
+            });
+        }
+    }
+
+    private void fail(List<ClientRequest> requests, String error) {
+        if (!requests.isEmpty()) {
+            machine.fail(requests, error);
+        }
+    }
+
+    /** Hands rejected commands back for a retry if another attempt can succeed; otherwise fails them with an error. */
+    private void refuse(List<ClientRequest> requests, RejectionReason reason) {
+        boolean retries = reason == RejectionReason.NOT_LEADER
+                && !stopped
+                && !isRemoved(raft.configuration(), raft.storeId())
+                && (options.forward() || raft.leader() == 0 || raft.leader() == raft.storeId());
+        List<ClientRequest> returning = new ArrayList<>();
+        List<ClientRequest> refused = new ArrayList<>();
+        for (ClientRequest request : requests) {
+            if (retries && request.mayReturn()) {
+                request.willReturn();
+                returning.add(request);
+            } else if (reason == RejectionReason.NOT_LEADER) {
+                fail(
+                        List.of(request),
+                        stopped ? STOPPING : request.term() == 0 ? notLeader() : ReplicationErrors.LEADER_CHANGED);
+            } else {
+                refused.add(request);
+            }
+        }
+        if (!returning.isEmpty()) {
+            machine.returnRequests(returning);
+        }
+        if (!refused.isEmpty()) {
+            fail(refused, errorText(reason));
+        }
+    }
+
+    /** Whether a node has been removed from its cluster, so that it will not find a leader. */
+    static boolean isRemoved(Configuration configuration, long store) {
+        return !configuration.members().isEmpty() && configuration.member(store) == null;
+    }
+
+    private String notLeader() {
+        return String.valueOf(notLeader.get().getMessage());
+    }
+
+    private String errorText(RejectionReason reason) {
+        return switch (reason) {
+            case NOT_LEADER -> throw new AssertionError("depends on the command");
+            case TRANSFERRING -> "BUSY leadership is being handed over; try again";
+            case BUSY -> "BUSY too many commands are in progress; try again later";
+            case CHANGE_IN_PROGRESS,
+                    UNKNOWN_MEMBER,
+                    LAST_VOTER,
+                    CONFIGURATION_CHANGED,
+                    NAME_TAKEN,
+                    INCOMPATIBLE,
+                    SUPERSEDED,
+                    UNFIT_VOTERS -> throw new AssertionError(reason);
+        };
+    }
+}

@@ -1,0 +1,186 @@
+package dev.huck.raft.core.replica.loop;
+
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Role;
+import dev.huck.raft.core.consensus.Raft;
+import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.replica.membership.LeadershipTransfers;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shuts a node down: transfers leadership, redirects the clients, waits briefly for requests in progress, and stops the
+ * threads in order.
+ */
+final class GracefulShutdown {
+    private static final long CLOSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final Environment environment;
+    private final EventThread thread;
+    private final Consumer<Runnable> eventLoop;
+    private final Raft raft;
+    private final LeadershipTransfers transfers;
+    private final ClientConnections clients;
+    private final BooleanSupplier isIdle;
+    private final ReplicatedMachine machine;
+    private final LogWriter writer;
+    private final Runnable closeFiles;
+
+    private volatile boolean isInProgress;
+    /** Whether this node was the leader at some point during the shutdown. */
+    private boolean wasLeader;
+
+    /** The operations that a shutdown performs on the node's client connections. */
+    interface ClientConnections {
+        /** Tells the clients to move to another node; completes when they have moved or a timeout has expired. */
+        CompletionStage<Void> move(long store);
+
+        /** Stops accepting commands from clients. */
+        void stop();
+
+        /** Whether any client's command is not answered yet. */
+        boolean hasUnansweredCommands();
+    }
+
+    /**
+     * @param thread the event-loop thread
+     * @param eventLoop runs a task in an event-loop iteration
+     * @param isIdle tells whether no command is in progress on the event-loop thread
+     * @param closeFiles closes the components that access files other than the log
+     */
+    GracefulShutdown(
+            Environment environment,
+            EventThread thread,
+            Consumer<Runnable> eventLoop,
+            Raft raft,
+            LeadershipTransfers transfers,
+            ClientConnections clients,
+            BooleanSupplier isIdle,
+            ReplicatedMachine machine,
+            LogWriter writer,
+            Runnable closeFiles) {
+        this.environment = environment;
+        this.thread = thread;
+        this.eventLoop = eventLoop;
+        this.raft = raft;
+        this.transfers = transfers;
+        this.clients = clients;
+        this.isIdle = isIdle;
+        this.machine = machine;
+        this.writer = writer;
+        this.closeFiles = closeFiles;
+    }
+
+    /**
+     * Transfers leadership, redirects the clients, waits briefly for requests in progress, then runs a task on the
+     * event-loop thread.
+     */
+    void begin(Runnable then) {
+        eventLoop.accept(() -> {
+            isInProgress = true;
+            handOver(nextDeadline(), then);
+        });
+    }
+
+    /** Whether the shutdown has begun. Thread-safe. */
+    boolean isInProgress() {
+        return isInProgress;
+    }
+
+    private long nextDeadline() {
+        return environment.nanoTime() + raft.configuration().settings().electionMaxNanos();
+    }
+
+    private void handOver(long deadline, Runnable then) {
+        boolean hands = transferIfLeader();
+        wasLeader |= hands;
+        // Clients are redirected to the new leader, so wait until the new leader is known.
+        boolean done = !hands && (raft.leader() != 0 || !wasLeader);
+        if (done || environment.nanoTime() - deadline > 0) {
+            redirectClients(then);
+        } else {
+            pollLater(() -> handOver(deadline, then));
+        }
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback continues the shutdown
+    private void redirectClients(Runnable then) {
+        long leader = raft.leader();
+        CompletionStage<Void> gone = leader == 0 || leader == raft.storeId()
+                ? CompletableFuture.completedFuture(null)
+                : clients.move(leader);
+        gone.thenRun(() -> eventLoop.accept(() -> {
+            clients.stop();
+            drain(nextDeadline(), then);
+        }));
+    }
+
+    private void drain(long deadline, Runnable then) {
+        // This node may have been elected again meanwhile. Commands may also be waiting for a leader on other threads.
+        boolean idle = !transferIfLeader()
+                && isIdle.getAsBoolean()
+                && !clients.hasUnansweredCommands()
+                && !machine.hasPendingDeliveryAcks();
+        if (idle || environment.nanoTime() - deadline > 0) {
+            thread.execute(then);
+        } else {
+            pollLater(() -> drain(deadline, then));
+        }
+    }
+
+    /**
+     * Returns whether this node is the leader of a cluster with other voters. If so, starts a leadership transfer
+     * unless one is in progress.
+     */
+    @SuppressWarnings("FutureReturnValueIgnored") // the caller polls the role instead of the future
+    private boolean transferIfLeader() {
+        boolean leads = raft.role() == Role.LEADER && !raft.configuration().isSoleVoter(raft.storeId());
+        if (leads && raft.transferee() == 0) {
+            transfers.begin(new CompletableFuture<>());
+        }
+        return leads;
+    }
+
+    private void pollLater(Runnable task) {
+        thread.schedule(POLL_INTERVAL_NANOS, () -> eventLoop.accept(task));
+    }
+
+    /**
+     * Closes the state machine, then the log, then the other files. Does not wait forever for a hung disk.
+     *
+     * @param end runs once when everything is closed; takes the error if something could not be closed
+     */
+    void close(Consumer<@Nullable HuckException> end) {
+        AtomicBoolean ended = new AtomicBoolean();
+        AtomicBoolean machineEnded = new AtomicBoolean();
+        EventThread.Timer late = thread.schedule(CLOSE_TIMEOUT_NANOS, () -> {
+            if (ended.compareAndSet(false, true)) {
+                end.accept(new HuckException.StorageFailed(
+                        "ERR " + (machineEnded.get() ? "the log's disk" : "the machine") + " has not answered for "
+                                + TimeUnit.NANOSECONDS.toSeconds(CLOSE_TIMEOUT_NANOS)
+                                + " s; the node stops as if it had been killed",
+                        null));
+            }
+        });
+        // The last replies must be written before any resource that they need is closed.
+        machine.close(() -> {
+            machineEnded.set(true);
+            writer.close(() -> {
+                late.cancel();
+                closeFiles.run();
+                thread.close();
+                if (ended.compareAndSet(false, true)) {
+                    end.accept(null);
+                }
+            });
+        });
+    }
+}

@@ -1,0 +1,229 @@
+package dev.huck.raft.core.replica.loop;
+
+import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.NodeEvent;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.core.consensus.Raft;
+import dev.huck.raft.core.consensus.RaftEvent;
+import dev.huck.raft.core.consensus.RaftStateLoader;
+import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.engine.ReplicatedMachineFactory;
+import dev.huck.raft.core.model.cluster.ConsensusLimits;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
+import dev.huck.raft.core.platform.env.BatchingQueue;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.storage.NodeFile;
+import dev.huck.raft.core.platform.storage.NodeRecord;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.replica.bootstrap.ClusterBootstrap;
+import dev.huck.raft.core.replica.forwarding.ForwardingServer;
+import dev.huck.raft.core.replica.membership.JoinClusterIdCheck;
+import dev.huck.raft.core.replica.membership.LeadershipTransfers;
+import dev.huck.raft.core.replica.membership.MemberStatusPoller;
+import dev.huck.raft.core.replica.membership.MembershipRequestHandler;
+import dev.huck.raft.core.replica.membership.SelfRegistration;
+import dev.huck.raft.core.replica.monitor.EventLoopObserver;
+import dev.huck.raft.core.replica.monitor.RaftStatusView;
+import dev.huck.raft.core.replica.monitor.RecoveryProgressLogger;
+import dev.huck.raft.core.replica.monitor.RuntimeInvariantChecker;
+import dev.huck.raft.core.replica.peer.DuplicateNodeDetector;
+import dev.huck.raft.core.replica.peer.InboundMessageLimiter;
+import dev.huck.raft.core.replica.peer.IncarnationTracker;
+import dev.huck.raft.core.replica.peer.PeerMessenger;
+import dev.huck.raft.core.replica.proposal.WakeupBatcher;
+import dev.huck.raft.core.replica.recovery.LocalClusterSettings;
+import dev.huck.raft.core.replica.recovery.NodeStartup;
+import dev.huck.raft.core.replica.recovery.SalvagedTailReader;
+import dev.huck.raft.core.replica.recovery.StartupLogRecovery;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates and holds the components of one Raft group: the consensus core and everything around it. Resources shared by
+ * the whole process are passed in.
+ */
+final class RaftGroupComponents {
+    final ProcessResources host;
+    final NodeRecord record;
+    final Raft raft;
+    final EventThread thread;
+    final BatchingQueue<Object> mailbox;
+    final WakeupBatcher wakeups;
+    final InboundMessageLimiter inboundLimiter;
+    final LogWriter writer;
+    final ReplicatedMachine machine;
+    final PeerMessenger peers;
+    final MembershipRequestHandler membershipRequests;
+    final DuplicateNodeDetector duplicateDetector;
+    final IncarnationTracker incarnations;
+    final SelfRegistration registration;
+    final ClusterBootstrap bootstrap;
+    final AccidentalClusterGuard clusterGuard;
+
+    @Nullable
+    JoinClusterIdCheck joinCheck;
+
+    final MemberStatusPoller statusPoller;
+    final SnapshotCoordinator snapshotCoordinator;
+    final ClientRequestProcessor requests;
+    final ForwardingServer forwardServer;
+    final LeadershipTransfers transfers;
+    final Consumer<Throwable> failed;
+    final RecoveryProgressLogger recoveryReport;
+    final @Nullable RuntimeInvariantChecker invariants;
+    final EventLoopObserver observer;
+    final ConsensusLimits limits;
+    final List<NodeEvent> startupEvents;
+    final SalvagedTailReader salvagedTailReader;
+    final GracefulShutdown shutdown;
+    final MessagesAwaitingPersist awaitingPersist = new MessagesAwaitingPersist();
+    final PendingAdminCalls calls = new PendingAdminCalls();
+    final LocalClusterSettings settings;
+    final ClusterControl cluster;
+
+    /**
+     * Wires the components together. None of them runs before {@link RaftEventLoop#start}.
+     *
+     * @param loop the event loop that runs the components
+     * @param failed receives the error that stops the node; may be called on any thread
+     */
+    @SuppressWarnings("this-escape")
+    RaftGroupComponents(
+            RaftEventLoop loop,
+            EventThread thread,
+            BatchingQueue<Object> mailbox,
+            ProcessResources host,
+            NodeFile file,
+            StartupLogRecovery log,
+            SnapshotStore snapshots,
+            ReplicatedMachineFactory machines,
+            Consumer<Throwable> failed)
+            throws IOException {
+        Environment environment = host.environment();
+        Options options = host.options();
+        NodeMetrics metrics = host.metrics();
+        this.host = host;
+        this.failed = failed;
+        this.thread = thread;
+        this.mailbox = mailbox;
+        this.wakeups = new WakeupBatcher(mailbox);
+        NodeRecord known = log.record();
+        this.peers = new PeerMessenger(
+                known.storeId(), known.incarnation(), known.address(), host.transport(), known.clusterId(), metrics);
+        this.cluster = new ClusterControl(this, loop);
+        this.settings = new LocalClusterSettings(options);
+        this.observer = new EventLoopObserver(environment, options, known.storeId(), peers, metrics);
+        this.machine = machines.open(new RaftReplicator(this, loop), cluster, peers);
+        this.limits =
+                environment.limits().with(host.budget().limit(), options.snapshotEveryBytes(), options.logTailBytes());
+        this.inboundLimiter =
+                new InboundMessageLimiter(limits.windowMemory(), host.budget().limit());
+        this.snapshotCoordinator = new SnapshotCoordinator(
+                environment,
+                options.snapshotBytesPerSecond(),
+                snapshots,
+                host.files(),
+                limits.chunkBytes(),
+                machine,
+                mailbox::post,
+                mailbox::post);
+        RaftStateLoader initial = NodeStartup.recover(log, snapshots.newest(), limits);
+        this.startupEvents = log.events();
+        this.salvagedTailReader = new SalvagedTailReader(log.salvagedTail(), host.files(), mailbox::post);
+        this.record = log.record(); // Read the record again, as loading the log may have changed it.
+        this.raft = initial.start(limits, environment.random(), environment.nanoTime());
+        SupportedVersions versions = SupportedVersions.of(
+                options.protocolMax(), machine.versions(), raft.configuration().machine());
+        if (raft.configuration().machine() > versions.machineMax()) {
+            throw new HuckException.StartFailed(
+                    "ERR the cluster uses version " + raft.configuration().machine()
+                            + " of the machine's commands, and this build knows them up to " + versions.machineMax()
+                            + ": start it with the build that the others run",
+                    null);
+        }
+        raft.protocolMax(versions.protocolMax());
+        raft.snapshotsFromMembers(options.snapshotsFromMembers());
+        this.invariants = options.checkInvariants() ? new RuntimeInvariantChecker(raft) : null;
+        Durability level = raft.configuration().settings().durability();
+        this.writer = new LogWriter(environment, log.store(), file, record, mailbox::post, failed, metrics);
+        this.writer.setDurability(level);
+        this.peers.setProtocolMax(versions.protocolMax());
+        this.duplicateDetector = new DuplicateNodeDetector(
+                environment::nanoTime, peers, environment.random().nextLong());
+        this.incarnations = new IncarnationTracker(
+                record,
+                writer::changeRecord,
+                peers,
+                duplicateDetector,
+                mailbox::post,
+                message -> loop.step(new RaftEvent.MessageReceived(message)));
+        this.peers.setRunIdLookup(incarnations::runIdOf);
+        this.peers.setConfiguration(raft.configuration());
+        this.recoveryReport = new RecoveryProgressLogger(environment, peers, level);
+        Member self = new Member(
+                record.storeId(),
+                record.nodeId(),
+                record.address(),
+                options.learner() ? Member.VotingStatus.LEARNER : Member.VotingStatus.JOINING,
+                versions);
+        this.membershipRequests =
+                new MembershipRequestHandler(thread, peers, self, loop::step, mailbox::post, raft::isResponsive);
+        this.registration = new SelfRegistration(
+                environment, thread, peers, self, () -> RaftStatusView.of(raft), loop::propose, failed);
+        this.bootstrap = new ClusterBootstrap(
+                environment,
+                thread,
+                peers,
+                self,
+                options,
+                LocalClusterSettings.of(options),
+                new BootstrapNodeAdapter(this, loop));
+        this.peers.setDiscoveredMembers(bootstrap::members);
+        this.clusterGuard = new AccidentalClusterGuard(this, loop);
+        this.peers.onForeignClusterMessage(clusterGuard::onForeignClusterMessage);
+        this.transfers = new LeadershipTransfers(thread, raft, peers, loop::step);
+        this.statusPoller = new MemberStatusPoller(
+                thread,
+                peers,
+                record.storeId(),
+                cluster::reportedMetrics,
+                host.environment().wallNanos());
+        this.requests = new ClientRequestProcessor(
+                host, thread, raft, machine, this::notLeaderError, mailbox::post, peers::send);
+        // Answers also go to the follower's last seen address, so a follower that has moved receives them before the
+        // configuration is updated.
+        this.forwardServer = new ForwardingServer(
+                environment, thread, raft, machine::connect, answer -> peers.send(answer.to(), answer), mailbox::post);
+        this.shutdown = new GracefulShutdown(
+                environment,
+                thread,
+                mailbox::post,
+                raft,
+                transfers,
+                new ShutdownClientDrainer(host.transport(), peers, host.budget()),
+                requests::isIdle,
+                machine,
+                writer,
+                this::closeFiles);
+    }
+
+    /** Returns the error for a request that only the leader can handle. */
+    HuckException notLeaderError() {
+        String awaited = bootstrap.waitReason();
+        return awaited.isEmpty()
+                ? membershipRequests.notLeaderError(RaftStatusView.of(raft))
+                : new HuckException.NotLeader("CLUSTERDOWN there is no cluster yet: " + awaited);
+    }
+
+    private void closeFiles() {
+        salvagedTailReader.close();
+        snapshotCoordinator.close();
+    }
+}

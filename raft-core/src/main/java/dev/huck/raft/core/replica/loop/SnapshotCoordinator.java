@@ -1,0 +1,176 @@
+package dev.huck.raft.core.replica.loop;
+
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.consensus.RaftEffect;
+import dev.huck.raft.core.consensus.RaftEvent;
+import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Coordinates snapshots for the event loop: takes one snapshot at a time, and reads and stores the snapshot chunks
+ * exchanged with peers.
+ */
+final class SnapshotCoordinator {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final long RETRY_NANOS = 1_000_000_000L;
+    private static final long MIN_CHUNK_BYTES = 4 << 10;
+    private static final long CHUNKS_PER_SECOND = 4;
+
+    private final SnapshotStore files;
+    private final EventThread fileThread;
+    private final int chunkBytes;
+    private final ReplicatedMachine machine;
+    private final Consumer<RaftEvent> events;
+    private final Consumer<Runnable> loop;
+    private final List<CompletableFuture<Long>> pendingRequests = new ArrayList<>();
+    private final Environment environment;
+    /** Limits the rate at which snapshots are sent. Used only on the file thread. */
+    private final ByteRateLimiter throttle;
+
+    private boolean capturing;
+
+    SnapshotCoordinator(
+            Environment environment,
+            long bytesPerSecond,
+            SnapshotStore files,
+            EventThread fileThread,
+            int chunkBytes,
+            ReplicatedMachine machine,
+            Consumer<RaftEvent> events,
+            Consumer<Runnable> loop) {
+        this.environment = environment;
+        this.throttle = new ByteRateLimiter(bytesPerSecond);
+        this.files = files;
+        this.fileThread = fileThread;
+        // Under a rate limit, use smaller chunks, so that the delay between chunks does not make the transfer look
+        // stuck.
+        this.chunkBytes = bytesPerSecond == 0
+                ? chunkBytes
+                : (int) Math.min(chunkBytes, Math.max(MIN_CHUNK_BYTES, bytesPerSecond / CHUNKS_PER_SECOND));
+        this.machine = machine;
+        this.events = events;
+        this.loop = loop;
+    }
+
+    /** Starts a snapshot unless one is being taken. Called only on the event-loop thread. */
+    void capture() {
+        if (!capturing) {
+            capturing = true;
+            machine.takeSnapshot();
+        }
+    }
+
+    /**
+     * Takes a snapshot on request, and completes the future with the snapshot's index. Called only on the event-loop
+     * thread.
+     */
+    void request(LogPosition newest, CompletableFuture<Long> future) {
+        if (!capturing && machine.appliedIndex() <= newest.index()) {
+            future.completeExceptionally(new HuckException.Rejected("ERR Nothing new to snapshot"));
+        } else {
+            pendingRequests.add(future);
+            capture();
+        }
+    }
+
+    /** Completes the pending snapshot requests. Called only on the event-loop thread. */
+    void saved(LogPosition position) {
+        capturing = false;
+        pendingRequests.forEach(future -> future.complete(position.index()));
+        pendingRequests.clear();
+    }
+
+    /** Fails the pending snapshot requests. Called only on the event-loop thread. */
+    void abandoned(String reason) {
+        capturing = false;
+        pendingRequests.forEach(future -> future.completeExceptionally(new HuckException.Rejected("ERR " + reason)));
+        pendingRequests.clear();
+    }
+
+    void read(RaftEffect.ReadSnapshotChunk read) {
+        fileThread.execute(() -> readNow(read));
+    }
+
+    /** Answers a request for a snapshot chunk as if there were no snapshot. */
+    void refuse(RaftEffect.ReadSnapshotChunk read) {
+        events.accept(emptyChunk(read));
+    }
+
+    private void readNow(RaftEffect.ReadSnapshotChunk read) {
+        try {
+            SnapshotStore.SnapshotChunk chunk = files.read(read.position(), read.offset(), chunkBytes);
+            if (chunk == null) {
+                events.accept(emptyChunk(read));
+                return;
+            }
+            RaftEvent.SnapshotChunkRead event = new RaftEvent.SnapshotChunkRead(
+                    read.peer(),
+                    read.stream(),
+                    chunk.info().position(),
+                    chunk.info().length(),
+                    chunk.offset(),
+                    chunk.bytes());
+            long wait = throttle.reserve(environment.nanoTime(), chunk.bytes().length);
+            if (wait == 0) {
+                events.accept(event);
+            } else {
+                fileThread.schedule(wait, () -> events.accept(event));
+            }
+        } catch (IOException e) {
+            // The damaged snapshot has been set aside. The consensus core asks again later, when a new snapshot exists.
+            LOG.warn("can't read a snapshot to send to a peer; taking a new one: {}", e.getMessage());
+            loop.accept(this::capture);
+            events.accept(emptyChunk(read));
+        }
+    }
+
+    private static RaftEvent.SnapshotChunkRead emptyChunk(RaftEffect.ReadSnapshotChunk read) {
+        return new RaftEvent.SnapshotChunkRead(
+                read.peer(), read.stream(), read.position(), 0, read.offset(), new byte[0]);
+    }
+
+    void store(RaftEffect.StoreSnapshotChunk store) {
+        fileThread.execute(() -> storeNow(store));
+    }
+
+    private void storeNow(RaftEffect.StoreSnapshotChunk store) {
+        try {
+            SnapshotStore.ChunkReceipt received =
+                    files.receive(store.position(), store.total(), store.offset(), store.bytes());
+            SnapshotInfo published = received.published();
+            events.accept(new RaftEvent.SnapshotChunkStored(
+                    store.position(),
+                    received.next(),
+                    published == null ? null : published.configuration(),
+                    published == null ? 0 : published.stamp()));
+        } catch (IOException e) {
+            // No chunk was acknowledged, and the previous state is intact. The leader restarts the transfer; the disk
+            // may have space by then.
+            LOG.warn("can't receive a snapshot; retrying: {}", e.getMessage());
+            fileThread.schedule(
+                    RETRY_NANOS, () -> events.accept(new RaftEvent.SnapshotChunkStored(store.position(), 0, null, 0)));
+        }
+    }
+
+    void close() {
+        abandoned("the node has stopped");
+        fileThread.execute(() -> {
+            try {
+                files.close();
+            } catch (IOException e) {
+                LOG.warn("closing the snapshots: {}", e.getMessage());
+            }
+        });
+    }
+}

@@ -1,0 +1,389 @@
+package dev.huck.raft.core.replica.membership;
+
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.ConfigurationChange;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
+import dev.huck.raft.core.model.message.JoinMessage.JoinInvitation;
+import dev.huck.raft.core.model.message.JoinMessage.JoinReply;
+import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.replica.monitor.RaftStatusView;
+import dev.huck.raft.core.replica.peer.ContactPoints;
+import dev.huck.raft.core.replica.peer.PeerMessenger;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this node's entry in the cluster configuration up to date. A new node asks to join, because only the node
+ * itself knows its store id. If the configuration has an outdated address or outdated versions for this node, the node
+ * announces the current values until the entry is corrected. Runs only on the event-loop thread.
+ */
+public final class SelfRegistration {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+    private static final String REFUSAL_PREFIX = "ERR ";
+    private static final long MIN_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long NO_TIMEOUT = Long.MAX_VALUE / 2;
+
+    private final Environment environment;
+    private final EventThread thread;
+    private final PeerMessenger peers;
+    private final Member self;
+    private final Supplier<RaftStatusView> view;
+    private final Consumer<ConfigurationChange> propose;
+    private final Consumer<Throwable> failed;
+
+    private @Nullable ContactPoints joining;
+    /** The members' addresses from {@code --join} or {@code --discover}; null if neither option is given. */
+    private @Nullable ContactPoints joinAddresses;
+
+    /** Whether this node was started with {@code --expect}, to bootstrap a cluster with other nodes. */
+    private boolean wasBootstrapped;
+
+    private boolean readmit;
+    /** The last join request that this node sent; null once a configuration lists this node. */
+    private @Nullable JoinRequest request;
+
+    private String lastAnswer = "no answer";
+    private int requestCount;
+    /** The number of join requests sent when the first refusal arrived; 0 if there was no refusal. */
+    private int refusedAfter;
+    /** Whether the cluster has added this node. The configuration entry may not have reached this node yet. */
+    private boolean isAccepted;
+    /** Whether a leader has confirmed that the entry which adds this node is committed. */
+    private boolean wasAdded;
+    /** Whether any configuration has listed this node since it started. */
+    private boolean wasInConfiguration;
+
+    private long joinDeadline;
+    private long retry = MIN_RETRY_NANOS;
+    private boolean announcing;
+    private int nextMemberIndex;
+    private boolean stopped;
+
+    /**
+     * @param self this node's description of itself
+     * @param view returns the consensus core's current status
+     * @param propose proposes a membership change; called only while this node is the leader
+     * @param failed called with the error that stops the node
+     */
+    public SelfRegistration(
+            Environment environment,
+            EventThread thread,
+            PeerMessenger peers,
+            Member self,
+            Supplier<RaftStatusView> view,
+            Consumer<ConfigurationChange> propose,
+            Consumer<Throwable> failed) {
+        this.environment = environment;
+        this.thread = thread;
+        this.peers = peers;
+        this.self = self;
+        this.view = view;
+        this.propose = propose;
+        this.failed = failed;
+    }
+
+    /** Asks to join a cluster, or announces this node's address and versions, if either is needed. */
+    public void start(Options options) {
+        Configuration configuration = view.get().configuration();
+        joinAddresses = contacts(options, options.join().filter(address -> !address.equals(self.address())));
+        wasBootstrapped = options.expect() > 0;
+        thread.schedule(MAX_RETRY_NANOS, this::checkPeriodically);
+        if (configuration.member(self.storeId()) != null) {
+            announce();
+        } else if (!configuration.members().isEmpty()) {
+            LOG.warn(
+                    "this node is not a member in its newest configuration ({}): waiting to hear from one of the"
+                            + " members. If it was removed, empty its directory and start it with --join",
+                    addresses(configuration));
+        } else if (options.join().isPresent() || options.discover().isPresent()) {
+            joining = contacts(options, options.join());
+            readmit = options.readmit();
+            // Nodes that bootstrap a cluster together can't know when the others will start, so they have no timeout.
+            long timeoutNanos =
+                    options.expect() > 0 ? NO_TIMEOUT : options.joinTimeout().toNanos();
+            joinDeadline = environment.nanoTime() + timeoutNanos;
+            LOG.info(
+                    "joining the cluster at {}{}",
+                    joining,
+                    timeoutNanos == NO_TIMEOUT
+                            ? ""
+                            : ", for at most " + options.joinTimeout().toMillis() + " ms");
+            askToJoin();
+        } else {
+            LOG.warn(
+                    "this node has never joined a cluster and waits to be invited to one: start it with --join and"
+                            + " the address of a member, or run RAFTADDPEER {} at the leader; to create a new cluster,"
+                            + " empty {}",
+                    self.address(),
+                    options.directory().toAbsolutePath());
+        }
+    }
+
+    private @Nullable ContactPoints contacts(Options options, Optional<String> addresses) {
+        return addresses.isPresent() || options.discover().isPresent()
+                ? peers.contacts(addresses.orElse(""), thread)
+                : null;
+    }
+
+    static String addresses(Configuration configuration) {
+        return configuration.members().stream().map(Member::address).collect(Collectors.joining(", "));
+    }
+
+    // ---- joining
+
+    /**
+     * Repeats the join request with growing pauses until the cluster accepts or refuses this node, or the join timeout
+     * expires. Only a committed configuration counts: an uncommitted one may be lost together with its leader, and then
+     * no other node knows this node.
+     */
+    private void askToJoin() {
+        ContactPoints contacts = joining;
+        if (contacts == null) {
+            return;
+        }
+        RaftStatusView seen = view.get();
+        boolean isInConfiguration = seen.configuration().member(self.storeId()) != null;
+        if (isInConfiguration && seen.configuration().index() <= seen.commitIndex()) {
+            joined();
+            return;
+        }
+        if (!isInConfiguration && wasInConfiguration && wasAdded) {
+            joining = null; // An operator has removed this node since the last check.
+            return;
+        }
+        if (!isInConfiguration && environment.nanoTime() - joinDeadline > 0) {
+            joining = null;
+            failed.accept(new HuckException.StartFailed(
+                    "ERR could not join the cluster at " + contacts + ": "
+                            + (!contacts.isUnresolved()
+                                    ? lastAnswer
+                                    : contacts.addresses().isEmpty() ? "none was found" : "unknown host name")
+                            + ". Check that a member runs there and that it can reach " + self.address(),
+                    new TimeoutException()));
+            return;
+        }
+        requestCount++;
+        JoinRequest joinRequest = request(new JoinRequest(self, false, readmit));
+        contacts.withNextAddress(target -> peers.send(target, 0, joinRequest));
+        thread.schedule(nextRetry(), this::askToJoin);
+    }
+
+    private JoinRequest request(JoinRequest next) {
+        request = next;
+        return next;
+    }
+
+    /** Answers a leader that asks whether this node's join request is still valid. */
+    public void confirm(ConfirmJoin question, String leader) {
+        JoinRequest joinRequest = request;
+        if (joinRequest != null && question.storeId() == self.storeId()) {
+            peers.send(
+                    leader, 0, new JoinRequest(joinRequest.member(), false, joinRequest.readmit(), question.basis()));
+        }
+    }
+
+    private void joined() {
+        joining = null;
+        LOG.info("this node has joined the cluster: {}", addresses(view.get().configuration()));
+    }
+
+    private long nextRetry() {
+        retry = Math.min(MAX_RETRY_NANOS, retry * 3 / 2);
+        return retry;
+    }
+
+    /** Handles the cluster's reply to a join request. */
+    public void onJoinReply(JoinReply reply) {
+        if (reply.storeId() != self.storeId()) {
+            return;
+        }
+        wasAdded |= reply.accepted();
+        isAccepted |= reply.accepted()
+                || view.get().leader()
+                        != 0; // A leader sends messages only to members, so a known leader implies acceptance.
+        if (reply.accepted() || (joining != null && isAccepted)) {
+            return; // A refusal that arrives after acceptance is stale: it answers an earlier start of this node.
+        }
+        if (joining != null) {
+            // Only an error about the request itself is final. After other errors, such as a lost leader (UNKNOWN), the
+            // request is repeated.
+            if (reply.message().startsWith(REFUSAL_PREFIX) && (refusedAfter == 0 || refusedAfter == requestCount)) {
+                refusedAfter = requestCount; // The refusal may answer an earlier start of this node, so ask once more.
+            } else if (reply.message().startsWith(REFUSAL_PREFIX)) {
+                joining = null;
+                failed.accept(new HuckException.StartFailed(
+                        "ERR the cluster refused this node: " + reply.message().substring(REFUSAL_PREFIX.length()),
+                        null));
+            } else if (!lastAnswer.equals(reply.message())) {
+                lastAnswer = reply.message();
+                LOG.info("the cluster at {} can't accept this node yet: {}; retrying", joining, lastAnswer);
+            }
+        } else if (announcing && reply.message().startsWith(REFUSAL_PREFIX) && !lastAnswer.equals(reply.message())) {
+            lastAnswer = reply.message();
+            LOG.warn(
+                    "the cluster does not recognise this node as a member: {}",
+                    lastAnswer.substring(REFUSAL_PREFIX.length()));
+        }
+    }
+
+    public void onInvitation(JoinInvitation invitation, long cluster) {
+        // A removed node that still has its directory may return to the same cluster.
+        boolean free = peers.clusterId() == 0 || peers.clusterId() == cluster;
+        peers.send(
+                invitation.leaderAddress(),
+                0,
+                free
+                        ? request(new JoinRequest(
+                                invitation.learner() ? self.withVotingStatus(Member.VotingStatus.LEARNER) : self,
+                                false,
+                                false))
+                        : new JoinReply(
+                                self.storeId(),
+                                false,
+                                "ERR the node at " + self.address()
+                                        + " belongs to another cluster, and keeps its data; to join this one, it"
+                                        + " must be started with an empty directory and --join"));
+    }
+
+    // ---- as a member
+
+    /** Called when the cluster configuration has changed; starts announcing if this node's entry is outdated. */
+    public void configurationChanged(Configuration configuration) {
+        if (configuration.member(self.storeId()) != null) {
+            request = null;
+            wasInConfiguration = true;
+            announce();
+        }
+    }
+
+    /**
+     * Announces this node until its configuration entry is correct, because messages may be lost and a correcting log
+     * entry may be truncated.
+     */
+    private void announce() {
+        if (isMemberEntryOutdated()) {
+            startAnnouncing();
+        }
+    }
+
+    private void startAnnouncing() {
+        if (!announcing) {
+            announcing = true;
+            retry = MIN_RETRY_NANOS;
+            thread.execute(
+                    this::announceOnce); // Deferred, because the consensus core's effects are still being executed.
+        }
+    }
+
+    private boolean isMemberEntryOutdated() {
+        Member me = view.get().configuration().member(self.storeId());
+        return me != null
+                && !(me.address().equals(self.address()) && me.versions().equals(self.versions()));
+    }
+
+    /**
+     * Checks periodically whether this node must announce itself. Most nodes find their leader before the first check.
+     */
+    private void checkPeriodically() {
+        if (!stopped) {
+            if (needsLeader()) {
+                startAnnouncing();
+            } else {
+                announceToMissingNodes();
+            }
+            thread.schedule(MAX_RETRY_NANOS, this::checkPeriodically);
+        }
+    }
+
+    /**
+     * Announces this node at the join addresses, for two kinds of node. Members that moved at the same time as all
+     * others may still look for the cluster at its old addresses; one of them may be at a join address, and forwards
+     * the announcement. And nodes that should have taken part in the bootstrap may have started late, and know no
+     * member.
+     */
+    private void announceToMissingNodes() {
+        RaftStatusView seen = view.get();
+        boolean callsMembers = seen.leader() == self.storeId() && !seen.silent().isEmpty();
+        List<Member> members = seen.configuration().members();
+        boolean callsLateStarters = wasBootstrapped && seen.configuration().member(self.storeId()) != null;
+        if (joinAddresses != null && (callsMembers || callsLateStarters)) {
+            joinAddresses.withNextAddress(target -> {
+                if (callsMembers
+                        || members.stream().noneMatch(member -> member.address().equals(target))) {
+                    peers.send(
+                            target, 0, new JoinRequest(self.withVotingStatus(Member.VotingStatus.VOTER), false, false));
+                }
+            });
+        }
+    }
+
+    /**
+     * Whether this node has no leader and should announce itself. A leader may be unable to reach it: all nodes may
+     * have moved at once; its address may be only in an uncommitted entry of its own log; or it moved before its log
+     * reached the entry with its address. A node whose log says that it was removed stays silent unless it has join
+     * addresses, in which case it may have been added again. An announcement is not a request to join.
+     */
+    private boolean needsLeader() {
+        RaftStatusView seen = view.get();
+        return seen.leader() == 0
+                && !seen.configuration().members().isEmpty()
+                && (!seen.removed() || joinAddresses != null);
+    }
+
+    private void announceOnce() {
+        if (stopped || !(isMemberEntryOutdated() || needsLeader())) {
+            announcing = false;
+            return;
+        }
+        RaftStatusView seen = view.get();
+        if (seen.leader() == self.storeId()) {
+            propose.accept(ConfigurationChange.of(
+                    new ConfigurationChange.Update(self.storeId(), self.address(), self.versions())));
+        } else {
+            // The announcement names this node as a voter, which a join request never does. So the leader can't mistake
+            // a removed node's announcement for a request to rejoin.
+            JoinRequest announcement = request(
+                    joining != null
+                            ? new JoinRequest(self, false, readmit)
+                            : new JoinRequest(self.withVotingStatus(Member.VotingStatus.VOTER), false, false));
+            if (seen.leader() != 0) {
+                peers.send(seen.leader(), announcement);
+            } else {
+                announceToNext(seen.configuration(), announcement);
+            }
+        }
+        thread.schedule(nextRetry(), this::announceOnce);
+    }
+
+    /** Sends the announcement to the next member and to the next join address; the receivers forward it. */
+    private void announceToNext(Configuration configuration, JoinRequest announcement) {
+        List<Member> others = configuration.members().stream()
+                .filter(member -> member.storeId() != self.storeId())
+                .toList();
+        if (!others.isEmpty()) {
+            peers.send(others.get(nextMemberIndex++ % others.size()).storeId(), announcement);
+        }
+        if (joinAddresses != null) {
+            joinAddresses.withNextAddress(target -> peers.send(target, 0, announcement));
+        }
+    }
+
+    public void stop() {
+        joining = null;
+        stopped = true;
+    }
+}

@@ -1,0 +1,302 @@
+package dev.huck.raft.core.replica.peer;
+
+import dev.huck.raft.api.spi.Lane;
+import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.core.engine.DigestChannel;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.message.DigestMessage;
+import dev.huck.raft.core.model.message.ForwardingMessage;
+import dev.huck.raft.core.model.message.PeerMessage;
+import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.replica.wire.MalformedFrameException;
+import dev.huck.raft.core.replica.wire.PeerCodec;
+import dev.huck.raft.core.replica.wire.PeerEnvelope;
+import java.nio.ByteBuffer;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends and receives peer messages. Knows the nodes' addresses, encodes outgoing messages as frames, decodes incoming
+ * frames, and refuses those meant for another node or cluster.
+ */
+public final class PeerMessenger implements DigestChannel {
+    /** The id of the Raft group; a node has exactly one group. */
+    private static final long GROUP_ID = 0;
+
+    /** Maximum characters of an address: a DNS name has at most 253, followed by a port. */
+    public static final int MAX_ADDRESS_LENGTH = 300;
+
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+
+    /** The metric name under which each type of message is counted. */
+    private static final ClassValue<String> METRIC_NAMES = new ClassValue<>() {
+        @Override
+        protected String computeValue(Class<?> type) {
+            String name = type.getName();
+            return name.substring(name.lastIndexOf('.') + 1)
+                    .replaceAll("^(Message|Admission)\\$", "")
+                    .replaceAll("([a-z])([A-Z])", "$1_$2")
+                    .replace('$', '_')
+                    .toLowerCase(Locale.ROOT);
+        }
+    };
+
+    private static final ClassValue<String> SENT = prefixed("sent_");
+    private static final ClassValue<String> RECEIVED = prefixed("received_");
+
+    private static ClassValue<String> prefixed(String prefix) {
+        return new ClassValue<>() {
+            @Override
+            protected String computeValue(Class<?> type) {
+                return prefix + METRIC_NAMES.get(type);
+            }
+        };
+    }
+
+    private final NodeMetrics metrics;
+    private final long self;
+    private final Incarnation incarnation;
+    private final String address;
+    private final Transport transport;
+    /** The newest protocol version that this node supports, or is limited to. */
+    private volatile int protocolMax = 1;
+
+    /** Returns the recorded run id of a store; 0 for none. */
+    private volatile LongUnaryOperator heard = store -> 0;
+
+    private Supplier<? extends Collection<String>> found = List::of;
+    private volatile Consumer<String> onForeignClusterMessage = sender -> {};
+    private final SenderAddressCache senderAddresses = new SenderAddressCache();
+    private final Map<String, String> refused = new ConcurrentHashMap<>();
+    private volatile Configuration configuration = Configuration.EMPTY;
+    private volatile long clusterId;
+
+    public PeerMessenger(
+            long self,
+            Incarnation incarnation,
+            String address,
+            Transport transport,
+            long clusterId,
+            NodeMetrics metrics) {
+        this.metrics = metrics;
+        this.self = self;
+        this.incarnation = incarnation;
+        this.address = address;
+        this.transport = transport;
+        this.clusterId = clusterId;
+    }
+
+    @Override
+    public long self() {
+        return self;
+    }
+
+    @Override
+    public void send(String to, long receiver, DigestMessage message) {
+        send(to, receiver, (PeerMessage) message);
+    }
+
+    /** Sets the newest protocol version to use; call before sending. */
+    public void setProtocolMax(int newest) {
+        protocolMax = newest;
+    }
+
+    /** Sets the lookup of the receiver's recorded run id; call before sending. */
+    public void setRunIdLookup(LongUnaryOperator runOf) {
+        heard = runOf;
+    }
+
+    /**
+     * Sets the listener that receives the sender's address when a message for a member of another cluster arrives here.
+     * The listener runs on the transport's thread.
+     */
+    public void onForeignClusterMessage(Consumer<String> listener) {
+        onForeignClusterMessage = listener;
+    }
+
+    public void setConfiguration(Configuration newest) {
+        configuration = newest;
+        senderAddresses.setConfiguration(newest);
+    }
+
+    public long clusterId() {
+        return clusterId;
+    }
+
+    /** Sets the id of this node's cluster. A new node adopts the first cluster that addresses it by its store id. */
+    public void setClusterId(long cluster) {
+        clusterId = cluster;
+    }
+
+    /** Sets the supplier of the host:port of members found by discovery; call before creating contact points. */
+    public void setDiscoveredMembers(Supplier<? extends Collection<String>> members) {
+        found = members;
+    }
+
+    /**
+     * Returns the contact points for joining a cluster, given a comma-separated list of host:port, which may be empty.
+     */
+    public ContactPoints contacts(String addresses, EventThread stage) {
+        return new ContactPoints(addresses, transport::places, () -> found.get(), stage);
+    }
+
+    /** The address of a member, or of another node heard from; null if unknown. */
+    @Override
+    @Nullable
+    public String addressOf(long storeId) {
+        Member member = configuration.member(storeId);
+        return member != null ? member.address() : senderAddresses.get(storeId);
+    }
+
+    /**
+     * Sends a message to a member at its configured address, and also at the address it last sent from, if that
+     * differs. A member that has moved can't be reached at the old address, and without that member there may be no
+     * quorum to record the new address.
+     */
+    public void send(RaftMessage message) {
+        send(message.to(), message);
+    }
+
+    /** Sends any peer message to a member, at its configured address and at the address it last sent from. */
+    public void send(long store, PeerMessage message) {
+        Member member = configuration.member(store);
+        String known = member == null ? null : member.address();
+        String heard = senderAddresses.get(store);
+        if (known != null) {
+            send(known, store, message);
+        }
+        if (heard != null && !heard.equals(known)) {
+            send(heard, store, message);
+        }
+    }
+
+    /** Records the address that a member has announced, as the one in the configuration may be outdated. */
+    public void recordAddress(Member member) {
+        senderAddresses.put(member.storeId(), member.address());
+    }
+
+    /** The store ids of all nodes heard from. */
+    public Set<Long> knownStoreIds() {
+        return senderAddresses.stores();
+    }
+
+    public void send(ForwardingMessage message) {
+        String to = addressOf(message.to());
+        if (to != null) {
+            send(to, message.to(), message);
+        }
+    }
+
+    /** Sends a message to an address. The receiver is a store id, or 0 for whichever node runs there. */
+    public void send(String to, long receiver, PeerMessage message) {
+        List<ByteBuffer> frame = PeerCodec.encodeInParts(new PeerEnvelope(
+                clusterId, GROUP_ID, receiver, address, incarnation, heard.applyAsLong(receiver), message));
+        metrics.add(SENT.get(message.getClass()), 1);
+        for (ByteBuffer part : frame) {
+            metrics.add("peer_bytes_sent", part.remaining());
+        }
+        if (frame.size() == 1) {
+            transport.send(to, lane(message), frame.get(0).array());
+        } else {
+            transport.send(to, lane(message), frame);
+        }
+    }
+
+    private static Lane lane(PeerMessage message) {
+        if (message instanceof RaftMessage.Append append && !append.entries().isEmpty()) {
+            return Lane.APPEND;
+        }
+        if (message instanceof RaftMessage.FetchEntriesReply fetched
+                && !fetched.entries().isEmpty()) {
+            return Lane.APPEND;
+        }
+        if (message instanceof ForwardingMessage) {
+            return Lane.APPEND; // All forwarding messages use one lane, so that they are rarely reordered.
+        }
+        return message instanceof RaftMessage.InstallSnapshot ? Lane.SNAPSHOT : Lane.CONTROL;
+    }
+
+    /**
+     * Decodes a frame on the transport's thread, and passes the message on if it is meant for this node.
+     *
+     * @param onSender receives the sender's address, if the frame is for this node
+     * @return false if the frame is meant for another node or cluster
+     */
+    public boolean received(byte[] frame, Consumer<String> onSender, BiConsumer<PeerEnvelope, PeerMessage> sink) {
+        PeerEnvelope envelope;
+        try {
+            envelope = PeerCodec.decode(frame, protocolMax);
+        } catch (MalformedFrameException e) {
+            refuse("?", "an invalid frame: " + e.getMessage());
+            return true;
+        }
+        if (envelope.senderAddress().length() > MAX_ADDRESS_LENGTH) {
+            refuse("?", "a sender's address of more than " + MAX_ADDRESS_LENGTH + " characters");
+            return true;
+        }
+        if (envelope.groupId() != GROUP_ID) {
+            refuse(envelope.senderAddress(), "group " + envelope.groupId() + ", which does not exist here");
+            return true;
+        }
+        Long from = sender(envelope.message());
+        if (from != null) {
+            if (envelope.receiver() != self) {
+                refuse(
+                        envelope.senderAddress(),
+                        "a message to store " + Long.toHexString(envelope.receiver()) + ", but this directory is store "
+                                + Long.toHexString(self) + " (it was emptied, or moved to another address)");
+                if (envelope.receiver() != 0 && envelope.clusterId() != 0 && envelope.clusterId() != clusterId) {
+                    onForeignClusterMessage.accept(envelope.senderAddress());
+                }
+                return false;
+            }
+            if (clusterId != 0 && envelope.clusterId() != clusterId) {
+                refuse(
+                        envelope.senderAddress(),
+                        "cluster " + Long.toHexString(envelope.clusterId()) + ", but this node belongs to cluster "
+                                + Long.toHexString(clusterId));
+                return false;
+            }
+            senderAddresses.put(from, envelope.senderAddress());
+        }
+        onSender.accept(envelope.senderAddress());
+        metrics.add(RECEIVED.get(envelope.message().getClass()), 1);
+        metrics.add("peer_bytes_received", frame.length);
+        sink.accept(envelope, envelope.message());
+        return true;
+    }
+
+    /**
+     * Returns the sender's store id if the message is addressed to a particular store; null if it is meant for any node
+     * at the address.
+     */
+    @Nullable
+    private static Long sender(PeerMessage message) {
+        if (message instanceof RaftMessage consensus) {
+            return consensus.from();
+        }
+        return message instanceof ForwardingMessage forwarding ? forwarding.from() : null;
+    }
+
+    /** Logs a refusal once for each sender and reason. */
+    private void refuse(String sender, String reason) {
+        if (refused.size() < 1000 && !reason.equals(refused.put(sender, reason))) {
+            LOG.warn("refused from {}: {}", sender, reason);
+        }
+    }
+}

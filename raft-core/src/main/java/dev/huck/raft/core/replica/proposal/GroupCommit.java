@@ -1,0 +1,89 @@
+package dev.huck.raft.core.replica.proposal;
+
+import dev.huck.raft.api.Role;
+import dev.huck.raft.core.consensus.Raft;
+
+/**
+ * Decides when queued commands become a log entry. Every entry costs each node a write, a sync and several wake-ups,
+ * whatever its size. So commands that arrive while an entry is in flight go into the next entry. The next entry also
+ * waits briefly for the clients that were just answered, as most of them send another command at once: for as long as
+ * the last entry took, but at most a tenth of the heartbeat interval. A single client never waits. Runs only on the
+ * event-loop thread.
+ */
+public final class GroupCommit {
+    /** The next entry does not wait for the slowest eighth of the clients. */
+    private static final int STRAGGLER_DIVISOR = 8;
+
+    private final Raft raft;
+    /** The number of commands in flight, and when the first of them was proposed. */
+    private int inFlightCommands;
+
+    private long proposedAt;
+    /** How many commands the next entry waits for, and until when. */
+    private int expectedCommands;
+
+    private long waitDeadline;
+
+    public GroupCommit(Raft raft) {
+        this.raft = raft;
+    }
+
+    /** Records that commands have been proposed. */
+    public void onProposed(int commands, long now) {
+        if (inFlightCommands == 0) {
+            proposedAt = now;
+        }
+        inFlightCommands += commands;
+    }
+
+    /**
+     * Checks whether the entries in flight were committed. Called in every event-loop iteration, so that the measured
+     * times are accurate.
+     */
+    public void checkCommitted(int waiting, long now) {
+        if (inFlightCommands > 0 && !hasUncommittedEntries()) {
+            expectedCommands = waiting + inFlightCommands - inFlightCommands / STRAGGLER_DIVISOR;
+            waitDeadline = now + Math.min(now - proposedAt, heartbeat() / 10);
+            inFlightCommands = 0;
+        }
+    }
+
+    private boolean hasUncommittedEntries() {
+        return raft.last().index() > raft.commitIndex();
+    }
+
+    /**
+     * Whether queued commands should wait for the entry in flight. They wait at most one heartbeat interval, as a
+     * slower commit indicates a fault.
+     */
+    public boolean waitsForCommit(long since, long now) {
+        return isLeader() && hasUncommittedEntries() && now - since < heartbeat();
+    }
+
+    /** How long commands should still wait for other clients, in nanoseconds; 0 or less if not at all. */
+    public long remainingClientWaitNanos(int waiting, long now) {
+        return isLeader() && !hasUncommittedEntries() && waiting < expectedCommands ? waitDeadline - now : 0;
+    }
+
+    /**
+     * Returns how many more commands may arrive before the event loop must wake up, because the entry is full or enough
+     * clients have sent again.
+     *
+     * @param waiting the number of queued commands; if it is 0, no timer is set to end the wait for clients
+     * @param full number of commands that fill an entry
+     */
+    public int commandsBeforeWakeup(int waiting, int full, long now) {
+        if (isLeader() && hasUncommittedEntries()) {
+            return now - proposedAt < heartbeat() ? full - waiting - 1 : 0;
+        }
+        return waiting > 0 && remainingClientWaitNanos(waiting, now) > 0 ? expectedCommands - waiting - 1 : 0;
+    }
+
+    private long heartbeat() {
+        return raft.configuration().settings().heartbeatNanos();
+    }
+
+    private boolean isLeader() {
+        return raft.role() == Role.LEADER;
+    }
+}

@@ -1,0 +1,2 @@
+/** Encodes the messages between nodes as bytes, and decodes them. */
+package dev.huck.raft.core.replica.wire;

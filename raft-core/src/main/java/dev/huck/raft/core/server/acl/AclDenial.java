@@ -1,0 +1,52 @@
+package dev.huck.raft.core.server.acl;
+
+/**
+ * The reason why a user's ACL rules deny a command.
+ *
+ * @param reason the kind of permission that is missing
+ * @param object the denied command, key or channel, with one character for each byte
+ * @param argumentIndex the index of the denied argument, from 0; -1 if the command itself is denied
+ */
+public record AclDenial(Reason reason, String object, int argumentIndex) {
+
+    /**
+     * The kinds of missing permission, in the order in which they are checked; a later kind means that more checks
+     * passed.
+     */
+    public enum Reason {
+        COMMAND("run the '%s' command", "run the '%s' command"),
+        KEY("access one of the keys used as arguments", "access the '%s' key"),
+        CHANNEL("access one of the channels used as arguments", "access the '%s' channel"),
+        /** A wrong password or an unknown user. */
+        AUTH("log in", "log in");
+
+        private final String errorFormat;
+        private final String dryRunFormat;
+
+        Reason(String errorFormat, String dryRunFormat) {
+            this.errorFormat = errorFormat;
+            this.dryRunFormat = dryRunFormat;
+        }
+
+        /** Returns the name of this reason in {@code ACL LOG}. */
+        public String logName() {
+            return name().toLowerCase(java.util.Locale.ROOT);
+        }
+    }
+
+    /** Whether this denial occurred at a later step of the checks than another denial. */
+    boolean isAfter(AclDenial other) {
+        int order = reason.compareTo(other.reason);
+        return order > 0 || (order == 0 && argumentIndex > other.argumentIndex);
+    }
+
+    /** The error for the client, in Redis's words. */
+    public String error() {
+        return "NOPERM this user has no permissions to " + reason.errorFormat.replace("%s", object);
+    }
+
+    /** Returns the reply of {@code ACL DRYRUN}, which names the denied command, key or channel. */
+    public String explanation() {
+        return "This user has no permissions to " + reason.dryRunFormat.replace("%s", object);
+    }
+}

@@ -1,0 +1,77 @@
+package dev.huck.raft.core.server.acl;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Reads and writes Redis's ACL file format: one line {@code user NAME rule…} for each user, as {@code ACL LIST} prints
+ * them.
+ */
+public final class AclFileFormat {
+    private final String name;
+    private final KnownCommandNames known;
+    private final StringBuilder errors = new StringBuilder();
+    private final Set<String> names = new HashSet<>();
+    private final List<String> lines = new ArrayList<>();
+
+    private AclFileFormat(String name, KnownCommandNames known) {
+        this.name = name;
+        this.known = known;
+    }
+
+    /**
+     * Parses an ACL file.
+     *
+     * @param name the file's name, for error messages
+     * @param text the file's contents
+     * @param known the command names that rules may use
+     * @throws AclRuleException if the file has errors; the message lists all of them
+     */
+    public static AclUserTable read(String name, String text, KnownCommandNames known) throws AclRuleException {
+        AclFileFormat file = new AclFileFormat(name, known);
+        List<String> all = text.lines().toList();
+        for (int i = 0; i < all.size(); i++) {
+            file.parseLine(i + 1, all.get(i).strip());
+        }
+        if (!file.errors.isEmpty()) {
+            throw new AclRuleException(file.errors
+                    + "WARNING: ACL errors detected, no change to the previously active ACL rules was performed");
+        }
+        return AclUserTable.of(file.lines);
+    }
+
+    /** Returns the contents of an ACL file with the given users. */
+    public static String write(AclUserTable table) {
+        StringBuilder text = new StringBuilder();
+        table.lines().forEach(line -> text.append("user ").append(line).append('\n'));
+        return text.toString();
+    }
+
+    private void parseLine(int number, String line) {
+        if (line.isEmpty()) {
+            return;
+        }
+        List<String> words = List.of(line.split(" +"));
+        if (words.size() < 2 || !words.get(0).equals("user")) {
+            addError(number, " should start with user keyword followed by the username. ");
+        } else if (!names.add(words.get(1))) {
+            errors.append("WARNING: Duplicate user '")
+                    .append(words.get(1))
+                    .append("' found on line ")
+                    .append(number)
+                    .append(". ");
+        } else {
+            try {
+                lines.add(words.get(1) + " " + AclRuleParser.apply(AclUser.NEW, words.subList(2, words.size()), known));
+            } catch (AclRuleException e) {
+                addError(number, ": " + e.getMessage() + ". ");
+            }
+        }
+    }
+
+    private void addError(int number, String what) {
+        errors.append(name).append(':').append(number).append(what);
+    }
+}

@@ -1,0 +1,122 @@
+package dev.huck.raft.core.server.acl;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An ACL user's flags, passwords and permissions. Immutable; {@link AclRuleParser} creates changed copies.
+ *
+ * @param isOn whether the user may log in
+ * @param noPassword whether any password is accepted
+ * @param sanitize Redis's flag {@code sanitize-payload} or {@code skip-sanitize-payload}, or empty; it has no effect in
+ *     Huck
+ * @param passwords SHA-256 hashes in hexadecimal
+ * @param root the user's root selector
+ * @param selectors the user's additional selectors
+ */
+public record AclUser(
+        boolean isOn,
+        boolean noPassword,
+        String sanitize,
+        List<String> passwords,
+        AclSelector root,
+        List<AclSelector> selectors) {
+    /** The name of the user that a connection has before it logs in. */
+    public static final String DEFAULT = "default";
+
+    /** A newly created user: disabled, without passwords and without permissions. */
+    public static final AclUser NEW = new AclUser(false, false, "", List.of(), AclSelector.NOTHING, List.of());
+
+    /** A user with all permissions who needs no password. */
+    static final AclUser UNRESTRICTED = new AclUser(true, true, "", List.of(), AclSelector.EVERYTHING, List.of());
+
+    public AclUser {
+        passwords = List.copyOf(passwords);
+        selectors = List.copyOf(selectors);
+    }
+
+    /** Returns a user with all permissions and the given password hash. */
+    static AclUser unrestrictedWithPassword(String hash) {
+        return new AclUser(true, false, "", List.of(hash), AclSelector.EVERYTHING, List.of());
+    }
+
+    /**
+     * Whether a user name is invalid because it contains whitespace or NUL, which would split it when users are
+     * printed.
+     */
+    public static boolean isInvalidName(String name) {
+        return AclKeyPattern.hasSpaces(name);
+    }
+
+    /** Whether the user has all permissions, including those for commands added in the future. */
+    boolean hasAllPermissions() {
+        return root.allowsAll();
+    }
+
+    /**
+     * Checks whether the user may run a command.
+     *
+     * @param spec the command's specification; null if the state machine declares none
+     * @return null if the command is allowed; otherwise the denial of the selector that passed the most checks
+     */
+    public @Nullable AclDenial check(@Nullable CommandSpec spec, Command command) {
+        AclDenial farthest = root.check(spec, command);
+        for (int i = 0; farthest != null && i < selectors.size(); i++) {
+            AclDenial denial = selectors.get(i).check(spec, command);
+            if (denial == null || denial.isAfter(farthest)) {
+                farthest = denial;
+            }
+        }
+        return farthest;
+    }
+
+    /** Whether the user may subscribe to a channel or to a channel pattern. */
+    boolean maySubscribe(byte[] channel, boolean isPattern) {
+        return root.allowsChannel(channel, isPattern)
+                || selectors.stream().anyMatch(selector -> selector.allowsChannel(channel, isPattern));
+    }
+
+    /** Returns the user's flags, as {@code ACL GETUSER} shows them. */
+    public List<String> flags() {
+        List<String> flags = new ArrayList<>();
+        flags.add(isOn ? "on" : "off");
+        if (noPassword) {
+            flags.add("nopass");
+        }
+        if (!sanitize.isEmpty()) {
+            flags.add(sanitize);
+        }
+        return flags;
+    }
+
+    /**
+     * Returns the commands, keys and channels of each selector, root selector first, as {@code ACL GETUSER} shows them.
+     */
+    public List<List<String>> permissions() {
+        List<List<String>> rights = new ArrayList<>();
+        rights.add(permissions(root));
+        selectors.forEach(selector -> rights.add(permissions(selector)));
+        return rights;
+    }
+
+    private static List<String> permissions(AclSelector selector) {
+        return List.of(selector.commands().toString(), selector.keysText(), selector.channelsText());
+    }
+
+    /** Returns the ACL rules that recreate this user from a {@linkplain #NEW new} user, in Huck and in Redis. */
+    public List<String> rules() {
+        List<String> rules = new ArrayList<>(flags());
+        passwords.forEach(hash -> rules.add("#" + hash));
+        rules.addAll(List.of(root.toString().split(" ")));
+        selectors.forEach(selector -> rules.add("(" + selector + ")"));
+        return rules;
+    }
+
+    @Override
+    public String toString() {
+        return String.join(" ", rules());
+    }
+}

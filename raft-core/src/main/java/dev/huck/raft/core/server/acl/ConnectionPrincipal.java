@@ -1,0 +1,189 @@
+package dev.huck.raft.core.server.acl;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ACL user of one connection, and the checks of that user's permissions. Used only on the connection's thread,
+ * unless stated otherwise.
+ */
+public final class ConnectionPrincipal {
+    private static final String NOAUTH_ERROR = "NOAUTH Authentication required.";
+    private static final String NO_PASSWORD_ERROR =
+            "ERR AUTH <password> called without any password configured for the default"
+                    + " user. Are you sure your configuration is correct?";
+
+    private final Authenticator authenticator;
+    private final String remote;
+    private final Supplier<String> description;
+    private final String host;
+
+    /** The name of the connection's user. May be read on any thread. */
+    private volatile String name = AclUser.DEFAULT;
+    /** Whether the client logged in with the node's startup password. May be read on any thread. */
+    private volatile boolean usedStartupPassword;
+
+    private boolean hasLoggedIn;
+    private long delay;
+
+    // The user table from which the cached user and its permissions were taken.
+    private AclUserTable cachedTable;
+    private @Nullable AclUser user;
+    private boolean hasAllPermissions;
+    /** Whether the connection's user is {@code default} and needs no password, as is the case initially. */
+    private boolean needsNoPassword;
+
+    /**
+     * Creates the principal of a new connection, which starts as the user {@code default}.
+     *
+     * @param remote the client's host:port
+     * @param description supplies the description of the client for {@code ACL LOG}
+     */
+    public ConnectionPrincipal(Authenticator authenticator, String remote, Supplier<String> description) {
+        this.authenticator = authenticator;
+        this.remote = remote;
+        this.description = description;
+        this.host = remote.substring(0, Math.max(0, remote.lastIndexOf(':')));
+        this.cachedTable = authenticator.table();
+        resolveUser();
+        latchPasswordlessLogin();
+    }
+
+    /**
+     * A client that needed no password stays authenticated when a password is set later, as in Redis; but not if this
+     * node was still replaying its log and had not seen the password yet.
+     */
+    private void latchPasswordlessLogin() {
+        hasLoggedIn = needsNoPassword && authenticator.isCaughtUp();
+    }
+
+    /** Returns a copy with the same user and permissions, for another thread that acts for this connection. */
+    public ConnectionPrincipal copy() {
+        ConnectionPrincipal copy = new ConnectionPrincipal(authenticator, remote, description);
+        copy.switchUser(name, usedStartupPassword, hasLoggedIn);
+        return copy;
+    }
+
+    private void resolveUser() {
+        user = authenticator.user(name, cachedTable);
+        hasAllPermissions = usedStartupPassword || (user != null && user.hasAllPermissions());
+        needsNoPassword = name.equals(AclUser.DEFAULT) && user != null && user.isOn() && user.noPassword();
+    }
+
+    private void update() {
+        AclUserTable newest = authenticator.table();
+        if (!newest.isSame(cachedTable)) {
+            cachedTable = newest;
+            resolveUser();
+        }
+    }
+
+    /** Returns the name of the connection's user. Thread-safe. */
+    public String name() {
+        return name;
+    }
+
+    /** Whether the client is authenticated and may send commands. */
+    public boolean isAuthenticated() {
+        update();
+        return needsNoPassword || usedStartupPassword || (hasLoggedIn && user != null);
+    }
+
+    /** Whether the client has all permissions, so that its commands need no ACL check. */
+    public boolean hasAllPermissions() {
+        update();
+        return hasAllPermissions && (needsNoPassword || usedStartupPassword || hasLoggedIn);
+    }
+
+    /**
+     * Authenticates the connection as a user.
+     *
+     * @param as the user's name; null if only a password was given
+     * @param password the password as the client sent it
+     * @param commandName the name of the command that attempts the login, for {@code ACL LOG}
+     * @return null on success; otherwise the error. In both cases the reply must be delayed by {@link #takeDelay}
+     */
+    public @Nullable String login(@Nullable String as, byte[] password, String commandName) {
+        String wanted = as == null ? AclUser.DEFAULT : as;
+        long before = authenticator.delay(host, wanted);
+        if (before > LoginThrottle.MAX_DELAY_NANOS) {
+            return "BUSY too many wrong passwords for this user came from your address; try again in a few seconds";
+        }
+        Authenticator.LoginOutcome outcome = authenticator.check(wanted, password);
+        AclUser known = authenticator.user(wanted);
+        if (as == null && outcome == Authenticator.LoginOutcome.USER && known != null && known.noPassword()) {
+            return NO_PASSWORD_ERROR;
+        }
+        if (outcome == Authenticator.LoginOutcome.WRONG) {
+            authenticator.recordFailedLogin(host, wanted, commandName, remote, description);
+        }
+        delay = Math.max(before, authenticator.delay(host, wanted));
+        if (outcome == Authenticator.LoginOutcome.WRONG) {
+            return Authenticator.WRONG;
+        }
+        switchUser(wanted, outcome == Authenticator.LoginOutcome.OWNER, true);
+        return null;
+    }
+
+    /** Returns and clears the nanoseconds by which the reply to the last login must be delayed. */
+    public long takeDelay() {
+        long taken = delay;
+        delay = 0;
+        return taken;
+    }
+
+    /** Resets the connection's user to {@code default}. */
+    public void logout() {
+        switchUser(AclUser.DEFAULT, false, false);
+        latchPasswordlessLogin();
+    }
+
+    private void switchUser(String userName, boolean asOwner, boolean in) {
+        name = userName;
+        usedStartupPassword = asOwner;
+        hasLoggedIn = in;
+        cachedTable = authenticator.table();
+        resolveUser();
+    }
+
+    /**
+     * Checks whether the client may run a command, and records a denial in {@code ACL LOG}.
+     *
+     * @param spec the command's specification; null if the state machine declares none
+     * @param inTransaction tells whether the command is part of a transaction; called only on a denial
+     * @return the error; null if the command is allowed
+     */
+    public @Nullable String refusal(@Nullable CommandSpec spec, Command command, BooleanSupplier inTransaction) {
+        if (spec != null && spec.flags().contains("no_auth")) {
+            return null;
+        }
+        if (!isAuthenticated()) {
+            return NOAUTH_ERROR;
+        }
+        AclDenial denial = check(spec, command);
+        if (denial == null) {
+            return null;
+        }
+        authenticator.recordDenial(denial, inTransaction.getAsBoolean(), name, description);
+        return denial.error();
+    }
+
+    private @Nullable AclDenial check(@Nullable CommandSpec spec, Command command) {
+        AclUser present = user;
+        return hasAllPermissions || present == null ? null : present.check(spec, command);
+    }
+
+    /** Whether the connection's user has been deleted. Thread-safe. */
+    public boolean isUserDeleted() {
+        return !usedStartupPassword && authenticator.user(name) == null;
+    }
+
+    /** Whether the client may stay subscribed to a channel or a channel pattern. Thread-safe. */
+    public boolean maySubscribe(byte[] channel, boolean isPattern) {
+        AclUser present = authenticator.user(name);
+        return usedStartupPassword || (present != null && present.maySubscribe(channel, isPattern));
+    }
+}

@@ -1,0 +1,34 @@
+package dev.huck.raft.core.server.apply;
+
+import dev.huck.raft.api.Client;
+import dev.huck.raft.core.engine.ForwardedClient;
+import dev.huck.raft.core.engine.ForwardedConnection;
+import dev.huck.raft.core.server.machine.InternalClient;
+
+/** The operations that the state machine thread needs from the code that owns the connections. Thread-safe, unless stated otherwise. */
+public interface ConnectedClients {
+    /** Opens an in-process client for the node's own commands. It has all rights and is not counted in the statistics. */
+    InternalClient openInternal();
+
+    /** Opens an internal client whose writes are forwarded to the leader even if ordinary clients are redirected. */
+    Client openForwarding();
+
+    /**
+     * Opens a handler for the commands that a follower forwards for one of its clients.
+     *
+     * @param term the only term in which these commands may be executed on this node
+     */
+    ForwardedClient openRemote(ForwardedConnection connection, long term);
+
+    /** Disconnects the clients that have lost their user or a subscribed channel by an ACL change. State machine thread only. */
+    void recheckPermissions();
+
+    /** Makes in-process clients that are opened from now on start closed. */
+    void refuseNew();
+
+    /** Stops the threads that prepare commands. State machine thread only. */
+    void stopPreparations();
+
+    /** Closes all in-process clients, which fails their pending commands. */
+    void closeInProcess();
+}

@@ -1,0 +1,215 @@
+package dev.huck.raft.core.server.apply;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.engine.ClientRequest;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.entry.EntryCommandReader;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.server.blocking.BlockedClients;
+import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
+import dev.huck.raft.core.server.divergence.StateMachineRebuilder;
+import dev.huck.raft.core.server.machine.CommandContext;
+import dev.huck.raft.core.server.machine.InternalCommands;
+import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.machine.StateListener;
+import dev.huck.raft.core.server.machine.StateMachineFault;
+import dev.huck.raft.core.server.machine.StuckCommandDetector;
+import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
+import dev.huck.raft.core.server.queue.QueuedOperation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies committed entries: runs an entry's commands in order, with the entry's time and random seed. State machine
+ * thread only.
+ */
+final class EntryApplier {
+    private final ReplicatedState state;
+    private final WriteResponder writes;
+    private final RequestDispatcher dispatcher;
+    private final BlockedClients blockedClients;
+    private final CommandLatencyRecorder times;
+    private final BlockedCommandWaker waker;
+    private final StateMachineRebuilder rebuilder;
+    private final NodeMetrics metrics;
+    private final StateListener listener;
+    private final CommandContext context;
+    private final StuckCommandDetector stuckCommandDetector = new StuckCommandDetector();
+
+    /**
+     * Creates an applier that continues after the state's applied index.
+     *
+     * @param context the context that is reused for all commands
+     * @param writes runs the commands and writes their replies
+     * @param waker retries blocked commands and delivers published messages
+     * @param rebuilder is notified when the state machine fails
+     * @param listener is notified when the state has changed
+     */
+    EntryApplier(
+            ReplicatedState state,
+            CommandContext context,
+            WriteResponder writes,
+            RequestDispatcher dispatcher,
+            BlockedClients blockedClients,
+            CommandLatencyRecorder times,
+            BlockedCommandWaker waker,
+            StateMachineRebuilder rebuilder,
+            NodeMetrics metrics,
+            StateListener listener) {
+        this.state = state;
+        this.writes = writes;
+        this.dispatcher = dispatcher;
+        this.blockedClients = blockedClients;
+        this.times = times;
+        this.waker = waker;
+        this.rebuilder = rebuilder;
+        this.metrics = metrics;
+        this.listener = listener;
+        this.context = context;
+    }
+
+    /**
+     * Applies an entry if it directly follows the last applied entry, and otherwise skips it.
+     *
+     * @param operations the operations of this node's clients, indexed by ordinal; null if the entry has no such
+     *     operation
+     */
+    void apply(LogEntry entry, @Nullable ClientRequest @Nullable [] operations) {
+        if (state.outOfServiceError() != null || entry.index() != state.index() + 1) {
+            failAsUnknown(operations, entry.index());
+            // Report the applied index again, because an outdated restart notification may have reset it in the
+            // consensus core.
+            if (state.outOfServiceError() == null && entry.index() <= state.index()) {
+                listener.changed();
+            }
+            return;
+        }
+        if (entry.term() != state.term()) {
+            // A new leader does not know which blocked clients are still connected.
+            blockedClients.releaseAll(entry.index(), entry.term());
+        }
+        try {
+            switch (type(entry)) {
+                case LogEntryCodec.NOOP -> finishEntry(entry, LogEntryCodec.stamp(entry.payload()));
+                case LogEntryCodec.CONFIGURATION -> {
+                    applyConfiguration(LogEntryCodec.configuration(entry.index(), entry.payload()));
+                    dispatcher.onConfigurationApplied();
+                    if (!state.allSupportBlocking() && !state.blockedCommands().isEmpty()) {
+                        blockedClients.releaseForOldMember(
+                                entry.index()); // Without ticks, the blocked commands would never time out.
+                    }
+                    finishEntry(entry, LogEntryCodec.stamp(entry.payload()));
+                }
+                case LogEntryCodec.COMMANDS -> applyCommands(entry, operations);
+                default ->
+                    throw new StateMachineFault(new IllegalStateException("an entry has type " + type(entry)
+                            + ", written by a newer version of Huck; update this node"));
+            }
+        } catch (StateMachineFault e) {
+            context.abandon();
+            rebuilder.failed(e.thrown(), entry.index());
+            failAsUnknown(operations, entry.index());
+        } catch (RuntimeException | Error e) {
+            // The node is going to stop, but until then no read or snapshot may see a half-applied entry.
+            state.takeOutOfService("MACHINE this node has failed, and is stopping; nothing was done, ask another node");
+            throw e;
+        } finally {
+            stuckCommandDetector.commandFinished();
+        }
+    }
+
+    StuckCommandDetector stuckCommandDetector() {
+        return stuckCommandDetector;
+    }
+
+    private void applyConfiguration(Configuration configuration) throws StateMachineFault {
+        int newest = state.machine().versions().newest();
+        if (configuration.machine() > newest) {
+            throw new StateMachineFault(new IllegalStateException("version " + configuration.machine()
+                    + " of the machine's commands is in use from here on, and this build knows them up to " + newest
+                    + "; update this node"));
+        }
+        state.configured(configuration);
+    }
+
+    private static byte type(LogEntry entry) {
+        return LogEntryCodec.type(entry.payload());
+    }
+
+    private void applyCommands(LogEntry entry, @Nullable ClientRequest @Nullable [] operations)
+            throws StateMachineFault {
+        EntryCommandReader calls = LogEntryCodec.reader(entry.payload());
+        context.version(state.configuration().machine());
+        context.beginEntry(
+                entry.index(),
+                entry.term(),
+                calls.count(),
+                LogEntryCodec.stamp(entry.payload()),
+                LogEntryCodec.seed(entry.payload()),
+                state.readContext().nanos());
+        times.pause();
+        int count = 0;
+        for (; next(calls); count++) {
+            stuckCommandDetector.commandStarted(entry.index(), count);
+            context.moveTo(count);
+            QueuedOperation operation =
+                    operations == null || count >= operations.length ? null : (QueuedOperation) operations[count];
+            operation = operation == null ? dispatcher.findForwarded(calls) : operation;
+            if (operation == null || !writes.answer(operation, calls, context)) {
+                writes.run(calls, context);
+                times.pause();
+            }
+            if (context.hasPendingEffects()) {
+                waker.processEffects(context);
+                times.pause();
+            }
+            if (calls.isEngineCommand()) {
+                afterInternalCommand(calls.command());
+                times.pause();
+            }
+            state.commandApplied(entry.index(), context.nanos());
+        }
+        metrics.add("commands_applied", count);
+        finishEntry(entry, context.nanos());
+    }
+
+    private void afterInternalCommand(Command command) throws StateMachineFault {
+        if (InternalCommands.isTick(command)) {
+            waker.expire(context);
+        } else if (InternalCommands.isUnblock(command)) {
+            waker.unblock(InternalCommands.targetOf(command), command.is(3, "error"), context);
+        }
+    }
+
+    private static boolean next(EntryCommandReader calls) throws StateMachineFault {
+        try {
+            return calls.next();
+        } catch (RuntimeException e) {
+            throw new StateMachineFault(e);
+        }
+    }
+
+    private void finishEntry(LogEntry entry, long nanos) {
+        state.applied(entry.index(), entry.term(), nanos);
+        state.digest().applied(entry);
+        listener.changed();
+        rebuilder.applied(entry.index());
+        waker.applied(entry.index());
+        blockedClients.scheduleSweep();
+    }
+
+    private void failAsUnknown(@Nullable ClientRequest @Nullable [] operations, long index) {
+        if (operations == null) {
+            return;
+        }
+        for (ClientRequest operation : operations) {
+            if (operation != null) {
+                dispatcher.fail(
+                        (QueuedOperation) operation,
+                        "UNKNOWN the command is committed at index " + index + ", but this node's machine failed before"
+                                + " its result was known; check whether it was applied before retrying");
+            }
+        }
+    }
+}

@@ -1,0 +1,257 @@
+package dev.huck.raft.core.server.apply;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Query;
+import dev.huck.raft.api.ReadHandler;
+import dev.huck.raft.api.Responder;
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.engine.reply.ApplicationErrors;
+import dev.huck.raft.core.engine.reply.ReplyGuard;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.server.machine.RecordingApplier;
+import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.machine.StalenessTracker;
+import dev.huck.raft.core.server.machine.TickScheduler;
+import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
+import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedOperation.OperationState;
+import dev.huck.raft.core.server.queue.QueuedOperation.OperationType;
+import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs reads once the state is recent enough for them. An exception in a read only becomes an error reply, because a
+ * read changes nothing. State machine thread only.
+ */
+final class ReadExecutor {
+    private static final String LATER_WRITE_VISIBLE =
+            "CLUSTERDOWN the state may already include a later write; nothing was read, try again";
+
+    static final String REPLY_BUFFER_FULL = "BUSY too many replies are waiting for a slow command; nothing was read";
+
+    private final PendingConnections pending;
+    private final ReplicatedState state;
+    private final Replicator replicator;
+    private final NodeMetrics metrics;
+    private final CommandLatencyRecorder times;
+    private final Environment environment;
+    private final TickScheduler tickScheduler;
+    private final long lagTimeoutNanos;
+    private final StalenessTracker staleness = new StalenessTracker();
+    private final RecordingApplier applier = new RecordingApplier();
+
+    ReadExecutor(
+            PendingConnections pending,
+            ReplicatedState state,
+            Replicator replicator,
+            NodeMetrics metrics,
+            CommandLatencyRecorder times,
+            Environment environment,
+            TickScheduler tickScheduler,
+            Options options) {
+        this.pending = pending;
+        this.state = state;
+        this.replicator = replicator;
+        this.metrics = metrics;
+        this.times = times;
+        this.environment = environment;
+        this.tickScheduler = tickScheduler;
+        this.lagTimeoutNanos = options.requestTimeout().toNanos();
+    }
+
+    /** Returns the tracker of how recent the state is known to be. */
+    StalenessTracker staleness() {
+        return staleness;
+    }
+
+    /**
+     * Answers a read just before a later write of the same connection is applied. That write was proposed after the
+     * read arrived and is committed, so the state is recent enough at every consistency level, unless the read names a
+     * higher minimum index.
+     */
+    void answerBefore(QueuedOperation write, QueuedOperation read, ReplySink sink, boolean atHead) {
+        ReplyQueue replies = read.replies;
+        if (read.minIndex > state.readContext().index()) {
+            replies.guard().refuse(sink, notAppliedError(read.minIndex));
+        } else if (!atHead && replies.maxBufferedReplyBytes() == 0) {
+            replies.guard().refuse(sink, REPLY_BUFFER_FULL);
+        } else {
+            state.beginRead(false);
+            runRead(read, sink, write);
+        }
+    }
+
+    /** Answers the read at the head of a queue; returns false if the read has to wait. */
+    boolean answer(ReplyQueue replies, QueuedOperation read, ReplySink sink) {
+        String suspect = state.outOfServiceError();
+        if (suspect != null) {
+            replies.guard().refuse(sink, suspect);
+            return true;
+        }
+        long needed = Math.max(Math.max(read.index, read.minIndex), replies.highestIndexShown);
+        String problem = needed > state.index() ? lagError(read, needed) : isStale(read) ? stalenessError(read) : null;
+        if (problem != null) {
+            if (problem.isEmpty()) {
+                pending.defer(replies);
+                return false;
+            }
+            replies.lastReadTimedOut = true;
+            replies.timedOutReadSince = read.laggingSince;
+            replies.guard().refuse(sink, problem);
+            return true;
+        }
+        int mark = sink.mark();
+        state.beginRead(read.consistency != Consistency.LOW && !read.hasTicked);
+        runRead(read, sink, null);
+        if (state.readUsedUnloggedTime()) {
+            sink.rewind(mark);
+            read.state = OperationState.WAITING;
+            read.hasTicked = true; // The tick's time will be later than the read's arrival, so one tick is enough.
+            tickScheduler.afterTick(() -> pending.markReady(List.of(read), read.index, read.term));
+            return false;
+        }
+        if (read.consistency == Consistency.MEDIUM && read.term != 0 && !replicator.isLeaseValid(read.term)) {
+            // The node may have been paused since the lease was checked, and a new leader may have committed later
+            // writes.
+            sink.rewind(mark);
+            read.state = OperationState.WAITING;
+            replicator.submit(List.of(read));
+            return false;
+        }
+        return true;
+    }
+
+    private static String metricName(QueuedOperation read) {
+        if (read.consistency == Consistency.HIGH) {
+            return "reads_high";
+        }
+        return read.consistency == Consistency.MEDIUM ? "reads_medium" : "reads_low";
+    }
+
+    /**
+     * Returns the error for a read that has waited too long for its index to be applied; empty while the read should
+     * keep waiting.
+     */
+    private String lagError(QueuedOperation read, long needed) {
+        return isOverdue(read, lagTimeoutNanos) ? notAppliedError(needed) : "";
+    }
+
+    private String notAppliedError(long needed) {
+        return "CLUSTERDOWN this node has applied the log up to " + state.index() + ", but the read needs " + needed
+                + "; nothing was read, try again later or ask another node";
+    }
+
+    private boolean isStale(QueuedOperation read) {
+        if (read.maxStale < 0 || read.consistency != Consistency.LOW) {
+            return false;
+        }
+        isOverdue(read, replicator.commitIndexTimeoutNanos()); // Called to record the time of the first check.
+        long since = read.laggingSince - read.maxStale;
+        if (staleness.isFreshAsOf(since)) {
+            return false;
+        }
+        if (!staleness.willBeFreshAsOf(since)) {
+            replicator.requestCommitIndex();
+        }
+        return true;
+    }
+
+    private String stalenessError(QueuedOperation read) {
+        return isOverdue(read, replicator.commitIndexTimeoutNanos())
+                ? "CLUSTERDOWN this node " + staleness.describeAge(environment.nanoTime())
+                        + ", but the read allows at most "
+                        + read.maxStale / 1_000_000
+                        + " ms; nothing was read, try again later or ask another node"
+                : "";
+    }
+
+    private boolean isOverdue(QueuedOperation read, long timeoutNanos) {
+        long now = environment.nanoTime();
+        if (!read.isLagging) {
+            read.isLagging = true;
+            ReplyQueue replies = read.replies;
+            boolean longSince = replies.lastReadTimedOut && replies.timedOutReadSince - now < 0;
+            read.laggingSince = longSince ? later(replies.timedOutReadSince, read.startedAt) : now;
+        }
+        return now - read.laggingSince > timeoutNanos;
+    }
+
+    private static long later(long one, long other) {
+        return one - other > 0 ? one : other;
+    }
+
+    private void runRead(QueuedOperation read, ReplySink sink, @Nullable QueuedOperation before) {
+        ReplyQueue replies = read.replies;
+        if (maySeeLaterWrite(read, before)) {
+            replies.guard().refuse(sink, LATER_WRITE_VISIBLE);
+            return;
+        }
+        replies.lastReadTimedOut = false;
+        metrics.add(metricName(read), 1);
+        times.begin();
+        run(read, replies.guard(), sink);
+        times.ran(read);
+        replies.highestIndexShown =
+                Math.max(replies.highestIndexShown, state.readContext().index());
+    }
+
+    /**
+     * Whether the state may include a write that the client sent after this read. That can be a write answered with
+     * {@code UNKNOWN}, a write included in an installed snapshot, or a write that the leader executed while this read
+     * was forwarded and returned.
+     */
+    private boolean maySeeLaterWrite(QueuedOperation read, @Nullable QueuedOperation before) {
+        boolean replaced = read.epoch != state.epoch();
+        if (!replaced && !read.wasReturned && read.replies.unknownWrites == 0) {
+            return false;
+        }
+        for (QueuedOperation later = read.next; later != null && later != before; later = later.next) {
+            boolean executed = read.wasReturned && later.forward && later.state == OperationState.DONE;
+            if (later.kind == OperationType.WRITE && (replaced || later.outcomeUnknown || executed)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void run(QueuedOperation read, ReplyGuard guard, ReplySink sink) {
+        Command command = read.command;
+        if (command == null) {
+            throw new AssertionError("a read without a command");
+        }
+        guard.begin(sink);
+        try {
+            if (read.epoch != state.epoch()) {
+                // The read's functions belong to a discarded state machine instance, and would read its outdated state.
+                routeAgain(read, command, state.machine());
+            }
+            Query<Object> query = read.query;
+            Responder<Object> responder = read.responder;
+            ReadHandler reader = read.reader;
+            Command argument = read.argument;
+            if (query != null && responder != null) {
+                responder.respond(guard, query.apply(state.readContext()));
+            } else if (reader != null && argument != null) {
+                reader.run(state.readContext(), argument, guard);
+            }
+        } catch (Throwable e) {
+            guard.replace(ApplicationErrors.inRead(command, e));
+        }
+        guard.end(command);
+    }
+
+    private void routeAgain(QueuedOperation read, Command command, Machine machine) {
+        applier.reset();
+        machine.command(applier, command);
+        if (applier.call() != RecordingApplier.ApplierMethod.READ) {
+            throw new IllegalStateException("routed once as READ, then as " + applier.call());
+        }
+        read.route(applier);
+    }
+}

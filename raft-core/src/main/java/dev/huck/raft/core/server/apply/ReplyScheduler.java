@@ -1,0 +1,448 @@
+package dev.huck.raft.core.server.apply;
+
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.engine.reply.RecordedReply;
+import dev.huck.raft.core.engine.reply.ReplyCodec;
+import dev.huck.raft.core.engine.reply.ReplyGuard;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.server.blocking.BlockedClients;
+import dev.huck.raft.core.server.blocking.DeliveryAckSender;
+import dev.huck.raft.core.server.forwarding.ForwardedWriteTracker;
+import dev.huck.raft.core.server.forwarding.HeldLeaderReplies;
+import dev.huck.raft.core.server.machine.CommandPosition;
+import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
+import dev.huck.raft.core.server.queue.DeliveryListener;
+import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedOperation.OperationState;
+import dev.huck.raft.core.server.queue.QueuedOperation.OperationType;
+import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers the operations in each connection's queue in order, and flushes the replies at the end of a batch. State
+ * machine thread only.
+ */
+public final class ReplyScheduler {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplyScheduler.class);
+
+    /**
+     * The error for an executed write whose reply was too long to buffer. The client must learn of the execution,
+     * because a retry would execute the write twice.
+     */
+    private static final String WRITE_REPLY_TOO_LONG =
+            "UNKNOWN the command was executed, but its reply was too long to keep while waiting for a slow command;"
+                    + " check its effect before retrying";
+
+    /**
+     * When the unflushed replies of all connections exceed this many bytes, they are flushed before the batch ends. No
+     * other limit counts unflushed replies.
+     */
+    private static final long MAX_UNFLUSHED_BYTES = 1 << 20;
+
+    /**
+     * The reply bytes that one connection, and all connections together, may flush in one batch before other work runs.
+     * A thousand clients may request gigabytes at once, and a leader must not stall meanwhile.
+     */
+    private static final long MAX_CONNECTION_BYTES_PER_BATCH = ReplyQueue.FLUSH_THRESHOLD_BYTES;
+
+    private static final long MAX_BYTES_PER_BATCH = 8 << 20;
+
+    private final ReplicatedState state;
+    private final Replicator replicator;
+    private final Consumer<Runnable> inbox;
+    private final Environment environment;
+    private final PendingConnections pending;
+    private final RequestDispatcher dispatcher;
+    private final ReadExecutor reads;
+    private final CommandLatencyRecorder times;
+    private final BlockedClients waiting;
+    private final DeliveryAckSender deliveryAcks;
+    private final HeldLeaderReplies<QueuedOperation> heldLeaderReplies =
+            new HeldLeaderReplies<>(QueuedOperation::isDecided);
+
+    private long unflushed;
+    /** The reply bytes flushed in the current batch. */
+    private long flushed;
+
+    /**
+     * Creates the scheduler.
+     *
+     * @param inbox runs a task in a batch of the state machine thread
+     * @param deliveryAcks is notified of the replies that need a delivery acknowledgement
+     */
+    ReplyScheduler(
+            ReplicatedState state,
+            Replicator replicator,
+            Consumer<Runnable> inbox,
+            Environment environment,
+            PendingConnections pending,
+            RequestDispatcher dispatcher,
+            ReadExecutor reads,
+            BlockedClients waiting,
+            CommandLatencyRecorder times,
+            DeliveryAckSender deliveryAcks) {
+        this.state = state;
+        this.replicator = replicator;
+        this.inbox = inbox;
+        this.environment = environment;
+        this.pending = pending;
+        this.dispatcher = dispatcher;
+        this.reads = reads;
+        this.waiting = waiting;
+        this.times = times;
+        this.deliveryAcks = deliveryAcks;
+    }
+
+    /** Records that all entries committed at the given time are at or below the given index. */
+    void onCommitIndexConfirmed(long index, long at) {
+        reads.staleness().addConfirmation(index, at);
+        if (heldLeaderReplies.hasReplyAfter(index)) {
+            replicator.requestCommitIndex();
+        }
+        pending.requestRecheck();
+    }
+
+    /**
+     * Handles the replacement of the state machine instance. Blocked commands may have completed in the entries that
+     * the restored snapshot skips.
+     */
+    void onStateReplaced() {
+        reads.staleness().reset();
+        dispatcher.recordLogGap();
+        waiting.onStateReplaced();
+    }
+
+    /** Fails the commands that wait for a leader or for their outcome, because the node is stopping. */
+    void stop() {
+        heldLeaderReplies.release(Long.MAX_VALUE, environment.nanoTime(), this::relay);
+        dispatcher.stop();
+        pending.forEachDeferred(dispatcher::failUndispatched);
+    }
+
+    /** Handles the leader's reply to a forwarded command. An empty reply means that the command has blocked. */
+    void onLeaderReply(QueuedOperation operation, long index, byte[] reply) {
+        if (operation.state == OperationState.WAITING
+                && index > state.index()
+                && ForwardedWriteTracker.isAnsweredLocally(operation)) {
+            heldLeaderReplies.hold(operation, index, reply, environment.nanoTime());
+            replicator.requestCommitIndex(); // A leader of an older version announces the commit only with its next
+            // heartbeat.
+        } else {
+            relay(operation, index, reply);
+        }
+    }
+
+    private void relay(HeldLeaderReplies.HeldReply<QueuedOperation> held) {
+        relay(held.write(), held.index(), held.reply());
+    }
+
+    private void relay(QueuedOperation operation, long index, byte[] reply) {
+        if (operation.state == OperationState.WAITING) {
+            ReplyQueue replies = operation.replies;
+            if (reply.length == 0) {
+                waiting.onBlockedAtLeader(operation, CommandPosition.unpacked(index));
+                touch(replies);
+                return;
+            }
+            if (operation.isAbandonedByClient()) {
+                failForDepartedClient(operation);
+                return;
+            }
+            if (operation.holdsBackLater && ReplyCodec.isError(reply, BlockedClients.RELEASED_PREFIX)) {
+                dispatcher.onBlockedWriteReleased(operation, true);
+                return;
+            }
+            if (operation.holdsBackLater && (replies.isClosed() || isReplyLost(reply))) {
+                waiting.markOrphaned(operation);
+            } else if (operation.holdsBackLater) {
+                operation.deliveryListener = deliveryAcks.relayed(operation.blockedAs, operation.origin);
+            }
+            waiting.onCompletedAtLeader(operation);
+            dispatcher.untrack(operation);
+            boolean atHead = replies.queue.head() == operation;
+            RecordedReply recorded = new RecordedReply(atHead ? Long.MAX_VALUE : replies.maxBufferedReplyBytes());
+            try {
+                ReplyCodec.replay(reply, recorded);
+            } catch (RuntimeException e) {
+                dispatcher.fail(
+                        operation,
+                        "UNKNOWN the leader's reply can't be decoded: check whether the command was applied before"
+                                + " retrying");
+                return;
+            } catch (OutOfMemoryError e) {
+                recorded.rewind(0);
+                recorded.error(ReplyGuard.TOO_LONG);
+                waiting.markOrphaned(operation);
+            }
+            operation.index = index;
+            operation.recorded = recorded;
+            touch(replies);
+            if (!atHead) {
+                markDone(operation);
+                if (operation.state == OperationState.FAILED) {
+                    waiting.markOrphaned(operation);
+                }
+                return;
+            }
+            operation.state = OperationState.DONE;
+            if (answer(replies, operation)) {
+                operation.recorded =
+                        null; // The reply was written at once, so it was never charged to the memory budget.
+                pop(replies);
+            }
+        }
+    }
+
+    private static boolean isReplyLost(byte[] reply) {
+        return ReplyCodec.isError(reply, "NOREPLY") || ReplyCodec.isError(reply, "UNKNOWN");
+    }
+
+    /** Marks a connection to be processed at the end of the batch. */
+    void touch(ReplyQueue replies) {
+        pending.touch(replies);
+    }
+
+    /**
+     * Fails a blocking write whose client {@linkplain QueuedOperation#isAbandonedByClient counts as disconnected}, before the write
+     * can pop an element.
+     */
+    void failForDepartedClient(QueuedOperation write) {
+        if (write.state == OperationState.WAITING) {
+            if (write.forward) {
+                replicator.onClientLeft(write);
+            }
+            dispatcher.failUndispatched(write.replies);
+            waiting.markOrphaned(write);
+            dispatcher.fail(
+                    write, "ERR the client has left"); // The client is disconnected instead of getting this error.
+        }
+    }
+
+    /**
+     * Removes the answered operation at the head of a connection's queue. Replies are normally flushed once per
+     * connection at the end of the batch, but earlier if one connection or all connections have too many unflushed
+     * bytes.
+     */
+    void pop(ReplyQueue replies) {
+        times.answered(replies.queue.head());
+        replies.pop();
+        flushIfNeeded(replies);
+    }
+
+    /** Sends a connection a message that is not a reply, such as a pub/sub message. */
+    void push(ReplyQueue replies, Consumer<ReplySink> message) {
+        ReplySink sink = replies.sink();
+        if (sink != null) {
+            replies.push(sink, message);
+            touch(replies);
+            flushIfNeeded(replies);
+        }
+    }
+
+    private void flushIfNeeded(ReplyQueue replies) {
+        long waiting = replies.unflushedBytes();
+        unflushed += waiting - replies.unflushed;
+        replies.unflushed = waiting;
+        // Flush a reply that needs an acknowledgement at once: a later reply may close the connection, and then the
+        // send can't be tracked.
+        if (waiting > ReplyQueue.FLUSH_THRESHOLD_BYTES || replies.awaitsSending()) {
+            flush(replies);
+        } else if (unflushed > MAX_UNFLUSHED_BYTES) {
+            pending.forEachTouched(this::flush);
+        }
+    }
+
+    private void flush(ReplyQueue replies) {
+        if (replies.unflushed > 0) {
+            times.pause();
+            flushed += replies.unflushed;
+            unflushed -= replies.unflushed;
+            replies.flushReplies();
+        }
+    }
+
+    /**
+     * Marks an operation as executed. Its reply stays buffered until the earlier operations are answered, or becomes an
+     * error if memory is short.
+     */
+    static void markDone(QueuedOperation operation) {
+        RecordedReply recorded = operation.recorded;
+        if (recorded != null && (recorded.isTooLong() || !operation.replies.chargeBufferedReply(recorded))) {
+            operation.state = OperationState.FAILED;
+            operation.error =
+                    operation.kind == OperationType.WRITE ? WRITE_REPLY_TOO_LONG : ReadExecutor.REPLY_BUFFER_FULL;
+            operation.recorded = null;
+            // The error tells the client to check the write's effect, so the client's next reads must see that write.
+            operation.replies.highestIndexShown = Math.max(operation.replies.highestIndexShown, operation.index);
+            return;
+        }
+        operation.state = OperationState.DONE;
+    }
+
+    /**
+     * Ends a batch: answers all operations that are ready, and flushes the replies.
+     *
+     * @param moved whether the applied index has changed, so that deferred reads may be able to run
+     */
+    void endBatch(boolean moved) {
+        if (!heldLeaderReplies.isEmpty()) {
+            heldLeaderReplies.release(state.index(), environment.nanoTime(), this::relay);
+            if (!heldLeaderReplies.isEmpty()) {
+                pending.scheduleRecheck();
+            }
+        }
+        dispatcher.resolveUnanswered();
+        if (moved || pending.isRecheckDue()) {
+            reads.staleness().applied(state.index());
+            pending.touchDeferred();
+        }
+        flushed = 0;
+        int done = 0;
+        // Dispatching commands may touch a connection again, so the count may grow.
+        while (done < pending.touchedCount() && flushed < MAX_BYTES_PER_BATCH) {
+            ReplyQueue replies = pending.touchedAt(done++);
+            long share = replies.canAnswerMore() ? flushed + MAX_CONNECTION_BYTES_PER_BATCH : flushed;
+            QueuedOperation head = replies.queue.head();
+            while (head != null && flushed < share && answer(replies, head)) {
+                pop(replies);
+                head = replies.queue.head();
+            }
+            boolean hasMore = head != null && flushed >= share && replies.canAnswerMore();
+            // Flush before writing the next connection's replies, because the replies of all connections might not fit
+            // into memory.
+            replies.touched = false;
+            unflushed -= replies.unflushed;
+            times.pause();
+            replies.finishBatch();
+            if (head != null && (head.blockedAs != null || head.isBlockedAtLeader)) {
+                replies.onHeadBlocked();
+            }
+            if (!replies.undispatched.isEmpty()) {
+                dispatcher.dispatch(replies);
+            }
+            if (hasMore) {
+                touch(replies);
+            }
+        }
+        if (pending.removeProcessed(done)) {
+            inbox.accept(() -> {}); // Schedules another batch for the remaining connections.
+        } else {
+            unflushed = 0;
+        }
+        times.endBatch();
+    }
+
+    /** Answers the operation at the head of a connection's queue; returns false if the operation has to wait. */
+    boolean answer(ReplyQueue replies, QueuedOperation head) {
+        if (head.state == OperationState.FAILED && head.isAbandonedByClient()) {
+            dispatcher.failUndispatched(replies); // The command was failed because its client is leaving.
+            flush(replies);
+            replies.hangUp();
+            return true;
+        }
+        ReplySink sink = replies.sink();
+        if (sink == null) {
+            return abandon(head);
+        }
+        try {
+            return answer(replies, head, sink);
+        } catch (RuntimeException e) {
+            LOG.warn("can't write a reply to {}; closing its connection", replies, e);
+            replies.abort();
+            return true;
+        }
+    }
+
+    private boolean answer(ReplyQueue replies, QueuedOperation head, ReplySink sink) {
+        return switch (head.state) {
+            case FAILED -> {
+                replies.guard().refuse(sink, String.valueOf(head.error));
+                yield true;
+            }
+            case DONE -> {
+                RecordedReply recorded = head.recorded;
+                replies.highestIndexShown = Math.max(replies.highestIndexShown, head.index);
+                if (recorded != null) {
+                    replies.guard().mustBeComplete(head.holdsBackLater);
+                    replies.guard().run(sink, reply -> recorded.replay(replies.guard()), "a command");
+                    if (!replies.guard().wasDelivered()) {
+                        waiting.markOrphaned(head);
+                    }
+                    trackDelivery(head);
+                }
+                yield true;
+            }
+            case READY ->
+                head.kind == OperationType.READ ? reads.answer(replies, head, sink) : answerLocal(replies, head, sink);
+            case WAITING -> false;
+            case GONE -> throw new AssertionError("answered twice");
+        };
+    }
+
+    /**
+     * Arranges the delivery acknowledgement for a reply that was written to its connection, unless the operation is
+     * orphaned.
+     */
+    void trackDelivery(QueuedOperation operation) {
+        DeliveryListener ack = operation.deliveryListener;
+        if (ack != null && !operation.isOrphan) {
+            deliveryAcks.expectAck();
+            operation.replies.whenSent(() -> inbox.accept(ack::delivered));
+        }
+    }
+
+    /**
+     * Handles the head operation of a disconnected client: a write continues, a read is dropped, and asynchronous work
+     * is still started. Returns whether the operation can be removed.
+     */
+    private boolean abandon(QueuedOperation head) {
+        if (head.kind == OperationType.LOCAL
+                && head.state == OperationState.READY
+                && head.starter != null
+                && head.local == null) {
+            start(head);
+        }
+        if (head.kind == OperationType.LOCAL && head.holdsBackLater) {
+            dispatcher.failUndispatched(head.replies);
+            head.onClientLeft.run();
+            return true;
+        }
+        if (waiting.onClientLeft(head)) {
+            dispatcher.failUndispatched(head.replies);
+            return true;
+        }
+        if (head.holdsBackLater && head.forward && head.state == OperationState.WAITING && !head.isLeaderNotified) {
+            head.isLeaderNotified = true;
+            dispatcher.failUndispatched(head.replies);
+            replicator.onClientLeft(head);
+        }
+        if (head.state == OperationState.DONE) {
+            waiting.markOrphaned(head);
+        }
+        return head.kind != OperationType.WRITE || head.state != OperationState.WAITING;
+    }
+
+    private boolean answerLocal(ReplyQueue replies, QueuedOperation head, ReplySink sink) {
+        if (head.local != null) {
+            replies.write(sink, head.local);
+            return true;
+        }
+        start(head);
+        return false;
+    }
+
+    private void start(QueuedOperation local) {
+        local.state = OperationState.WAITING;
+        local.start(answer -> inbox.accept(() -> {
+            if (local.state == OperationState.WAITING) {
+                local.state = OperationState.READY;
+                local.local = answer;
+                touch(local.replies);
+            }
+        }));
+    }
+}

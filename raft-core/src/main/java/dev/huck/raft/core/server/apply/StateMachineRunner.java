@@ -1,0 +1,549 @@
+package dev.huck.raft.core.server.apply;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.core.engine.ClientRequest;
+import dev.huck.raft.core.engine.DigestChannel;
+import dev.huck.raft.core.engine.ForwardedClient;
+import dev.huck.raft.core.engine.ForwardedConnection;
+import dev.huck.raft.core.engine.ReplicatedMachine;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.model.message.DigestMessage;
+import dev.huck.raft.core.platform.env.BatchingQueue;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.jvm.HeapMonitor;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.jvm.SlowLog;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.acl.Authenticator;
+import dev.huck.raft.core.server.acl.PublishedUserTable;
+import dev.huck.raft.core.server.blocking.BlockedClients;
+import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
+import dev.huck.raft.core.server.blocking.DeliveryAckSender;
+import dev.huck.raft.core.server.blocking.UndeliveredElementRestorer;
+import dev.huck.raft.core.server.divergence.DivergenceDetector;
+import dev.huck.raft.core.server.divergence.StateMachineRebuilder;
+import dev.huck.raft.core.server.machine.ApplyTimeAclChecker;
+import dev.huck.raft.core.server.machine.CommandPosition;
+import dev.huck.raft.core.server.machine.CommittedCommandRunner;
+import dev.huck.raft.core.server.machine.InternalClient;
+import dev.huck.raft.core.server.machine.InternalCommands;
+import dev.huck.raft.core.server.machine.OutOfMemoryWriteGuard;
+import dev.huck.raft.core.server.machine.ProposedWriteSender;
+import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.machine.SnapshotTaker;
+import dev.huck.raft.core.server.machine.StateListener;
+import dev.huck.raft.core.server.machine.TickScheduler;
+import dev.huck.raft.core.server.machine.WriteExecutor;
+import dev.huck.raft.core.server.pubsub.PubSubService;
+import dev.huck.raft.core.server.pubsub.SubscriptionRegistry;
+import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
+import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the state machine thread, which applies committed entries and answers clients in the order of each connection.
+ *
+ * <p>The methods queue work and return; the thread processes the work in batches. A write is answered when it is
+ * applied, and any other command when it reaches the head of its connection's queue. A queue is processed at the end of
+ * a batch, and also before a write of the same connection is applied, so that no pending read sees a later write.
+ */
+public final class StateMachineRunner implements ReplicatedMachine {
+    private static final int MAX_TASKS_PER_BATCH = 4096;
+
+    private final EventThread thread;
+    private final BatchingQueue<Runnable> inbox;
+    private final ReplicatedState state;
+    private final ReplyScheduler replyScheduler;
+    private final DeliveryAckSender deliveryAcks;
+    private final RequestDispatcher dispatcher;
+    private final SnapshotTaker snapshots;
+    private final DivergenceDetector divergenceDetector;
+    /**
+     * Snapshots are written on their own thread, not on the thread for other files, because saving a large state takes
+     * long.
+     */
+    private final EventThread snapshotThread;
+
+    private final Replicator replicator;
+    private final Options options;
+
+    private final PubSubService pubSub;
+    private final Authenticator authenticator;
+    private final PublishedUserTable users;
+    private final ConnectedClients clients;
+    private final PendingConnections pending;
+    private final NodeMetrics metrics;
+    /** The last index in this node's log at startup. */
+    private long startupLastIndex = Long.MAX_VALUE;
+    /** Whether all entries that were in the log at startup are applied. */
+    private boolean hasReplayedLog;
+
+    private final TickScheduler tickScheduler;
+    private final StateMachineRebuilder rebuilder;
+    private final EntryApplier entries;
+    private final UndeliveredElementRestorer elementRestorer;
+    private final OutOfMemoryWriteGuard heap;
+    /** Whether the applied position has changed in the current batch. */
+    private boolean positionChanged;
+
+    // The following fields are read by other threads.
+    private volatile long appliedIndex;
+    /** The state machine's command version in use; 0 until all entries that were in the log at startup are applied. */
+    private volatile int versionInUse;
+
+    /**
+     * The objects that the state machine thread shares with the rest of the node.
+     *
+     * @param replicator receives the commands that need the log or the leader
+     * @param digestChannel sends state digests to the other members
+     * @param heap reports when the heap is nearly full; null if the heap can't be measured
+     * @param metrics the node's metrics
+     * @param slowLog records slow commands
+     * @param users the users against which clients are authenticated; updated when an entry changes them
+     * @param authenticator authenticates clients, and logs the commands that are denied in scripts
+     * @param pubSub this node's subscribers
+     * @param nodeCommands returns the description of a command of the node or its transport; null for any other command
+     */
+    public record Dependencies(
+            Replicator replicator,
+            DigestChannel digestChannel,
+            @Nullable HeapMonitor heap,
+            NodeMetrics metrics,
+            SlowLog slowLog,
+            PublishedUserTable users,
+            Authenticator authenticator,
+            PubSubService pubSub,
+            Function<Command, @Nullable CommandSpec> nodeCommands) {}
+
+    /** Creates the state machine thread and the snapshot thread. The state stays empty until {@link #boot} is called. */
+    public StateMachineRunner(
+            Environment env,
+            Options options,
+            ReplicatedState state,
+            SnapshotStore files,
+            Dependencies shared,
+            ConnectedClients clients) {
+        this.snapshotThread = env.newThread("snapshots");
+        this.thread = env.newThread("machine");
+        this.inbox = new BatchingQueue<>(thread, MAX_TASKS_PER_BATCH, this::runBatch);
+        this.options = options;
+        this.state = state;
+        this.clients = clients;
+        this.replicator = shared.replicator();
+        this.metrics = shared.metrics();
+        this.users = shared.users();
+        this.authenticator = shared.authenticator();
+        this.pubSub = shared.pubSub();
+        this.snapshots = new SnapshotTaker(state, files, snapshotThread, replicator);
+        this.tickScheduler = new TickScheduler(
+                env, thread, inbox::post, state, replicator, options.forward(), clients::openInternal);
+        state.proposeTo(new ProposedWriteSender(thread, state, clients::openInternal)::schedule);
+        this.deliveryAcks = new DeliveryAckSender(thread, env::nanoTime, clients::openForwarding);
+        this.elementRestorer = new UndeliveredElementRestorer(thread, clients::openForwarding);
+
+        this.pending = new PendingConnections(inbox::post, thread);
+        CommandLatencyRecorder times = new CommandLatencyRecorder(metrics, shared.slowLog(), state, env);
+        BlockedClients waiting = new BlockedClients(
+                state, replicator, inbox::post, env, thread, tickScheduler, this::failBlocked, this::released);
+        this.dispatcher = new RequestDispatcher(
+                pending,
+                waiting,
+                metrics,
+                state,
+                replicator,
+                inbox::post,
+                env,
+                thread,
+                options,
+                shared.digestChannel().self());
+        ReadExecutor reads = new ReadExecutor(pending, state, replicator, metrics, times, env, tickScheduler, options);
+        this.replyScheduler = new ReplyScheduler(
+                state, replicator, inbox::post, env, pending, dispatcher, reads, waiting, times, deliveryAcks);
+
+        SubscriptionRegistry subscriptions = pubSub.subscriptions();
+        WriteExecutor executor = new WriteExecutor();
+        CommittedCommandRunner commands = new CommittedCommandRunner(
+                state,
+                executor,
+                message -> subscriptions.count(message.channel(), message.isSharded()),
+                new ApplyTimeAclChecker(state, shared.nodeCommands(), authenticator));
+        WriteResponder writes = new WriteResponder(
+                commands, replyScheduler, reads, dispatcher, waiting, times, elementRestorer, deliveryAcks);
+        BlockedCommandWaker wakeups = new BlockedCommandWaker(state, writes, waiting, subscriptions);
+        StateListener listener = new StateChangeHandler();
+        this.rebuilder = new StateMachineRebuilder(thread, inbox::post, state, executor, replicator, listener);
+        this.entries = new EntryApplier(
+                state,
+                commands.newContext(),
+                writes,
+                dispatcher,
+                waiting,
+                times,
+                wakeups,
+                rebuilder,
+                metrics,
+                listener);
+        DigestChannel digestChannel = shared.digestChannel();
+        this.divergenceDetector = new DivergenceDetector(
+                digestChannel, thread, inbox::post, state, env::wallNanos, rebuilder::onDivergence);
+        // An engine that neither redirects nor forwards writes proposes them on every node.
+        this.heap = new OutOfMemoryWriteGuard(
+                shared.heap(), state, () -> replicator.isLeader() || (options.forward() && !replicator.forwards()));
+    }
+
+    private void failBlocked(QueuedOperation write, String error) {
+        dispatcher.fail(write, error);
+    }
+
+    private void released(QueuedOperation write) {
+        dispatcher.onBlockedWriteReleased(
+                write, !write.forward); // A forwarded write is returned when its link to the leader closes.
+    }
+
+    /**
+     * Restores the newest intact snapshot. Called before the node starts, by the thread that opens it.
+     *
+     * @throws HuckException.StartFailed if the state machine rejects the snapshot, or if the supplier does not create a
+     *     new instance
+     */
+    public void boot() {
+        try {
+            state.restoreNewest();
+            appliedIndex = state.index();
+            users.applied(state.index(), state.users());
+        } catch (HuckException e) {
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            throw new HuckException.StartFailed(
+                    "MACHINE the machine can't be restored from its snapshot, which is left unchanged: " + e, e);
+        }
+    }
+
+    @Override
+    public void start(long logged) {
+        inbox.post(() -> {
+            pubSub.subscriptions().applied(logged);
+            startupLastIndex = logged;
+            checkLogReplayed();
+        });
+        divergenceDetector.start();
+    }
+
+    @Override
+    public void onDigestMessage(DigestMessage message, String sender) {
+        inbox.post(() -> message.handle(new DigestMessage.Handler() {
+            @Override
+            public void on(DigestMessage.DigestReport report) {
+                divergenceDetector.onReport(report);
+            }
+
+            @Override
+            public void on(DigestMessage.DigestRequest question) {
+                divergenceDetector.onRequest(question, sender);
+            }
+
+            @Override
+            public void on(DigestMessage.DigestReply answer) {
+                divergenceDetector.onResponse(answer);
+            }
+        }));
+    }
+
+    @Override
+    public long appliedIndex() {
+        return appliedIndex;
+    }
+
+    @Override
+    public void checkForStuckCommand(long now) {
+        entries.stuckCommandDetector().check(now);
+    }
+
+    /** Returns the time that a command would get if this node wrote it to the log now; see {@link TickScheduler#now}. */
+    public long now() {
+        return tickScheduler.now();
+    }
+
+    @Override
+    @Nullable
+    public String outOfServiceError() {
+        return state.outOfServiceError();
+    }
+
+    /**
+     * Returns the error reply for a write that must not be proposed now; null if the write may be proposed.
+     * Thread-safe.
+     */
+    public @Nullable String rejectionFor(Command write) {
+        return heap.rejectionFor(write);
+    }
+
+    /** Returns the replicated time of the last applied write. State machine thread only. */
+    public long replicatedNanos() {
+        return state.readContext().nanos();
+    }
+
+    /**
+     * Reports the number and the memory of client sessions and blocked commands, for {@code INFO}. State machine thread
+     * only.
+     */
+    public void reportSessionStats(BiConsumer<String, Object> line) {
+        line.accept("raft_client_sessions", state.sessions().size());
+        line.accept("raft_client_session_bytes", state.sessions().bytes());
+        line.accept("raft_waiting_commands", state.blockedCommands().size());
+        line.accept("raft_waiting_command_bytes", state.blockedCommands().bytes());
+    }
+
+    /**
+     * Returns the state machine's command version in use; 0 if this node does not know the version yet. Thread-safe.
+     */
+    public int versionInUse() {
+        return versionInUse;
+    }
+
+    /**
+     * Passes operations to the replicator by way of the state machine thread, which keeps their order and holds them
+     * back behind earlier operations where needed.
+     *
+     * @param replies the queue of the operations' connection
+     * @param operations the operations, in the order of their connection
+     */
+    public void dispatch(ReplyQueue replies, List<QueuedOperation> operations) {
+        inbox.post(() -> dispatcher.dispatch(replies, operations));
+    }
+
+    @Override
+    @SuppressWarnings("unchecked")
+    public void returnRequests(List<? extends ClientRequest> operations) {
+        inbox.post(() -> dispatcher.requeue((List<QueuedOperation>) operations));
+    }
+
+    @Override
+    @SuppressWarnings("unchecked")
+    public void resolveFromLog(List<? extends ClientRequest> operations, long term) {
+        inbox.post(() -> dispatcher.resolveFromLog((List<QueuedOperation>) operations, term));
+    }
+
+    @Override
+    public void onLeaderChanged(@Nullable String leader) {
+        inbox.post(() -> {
+            pending.requestRecheck();
+            pubSub.onLeaderChanged(leader);
+        });
+    }
+
+    @Override
+    public void relayReply(ClientRequest operation, long index, byte[] reply) {
+        inbox.post(() -> replyScheduler.onLeaderReply((QueuedOperation) operation, index, reply));
+    }
+
+    public Consistency defaultConsistency() {
+        return options.consistency();
+    }
+
+    @Override
+    public void apply(List<LogEntry> committed, List<? extends ClientRequest @Nullable []> operations) {
+        inbox.post(() -> {
+            for (int i = 0; i < committed.size(); i++) {
+                entries.apply(committed.get(i), operations.get(i));
+            }
+        });
+    }
+
+    @Override
+    public void readReady(List<? extends ClientRequest> reads, long index, long term) {
+        inbox.post(() -> pending.markReady(reads, index, term));
+    }
+
+    @Override
+    public void onCommitIndexConfirmed(long index, long at) {
+        inbox.post(() -> replyScheduler.onCommitIndexConfirmed(index, at));
+    }
+
+    @Override
+    public void fail(List<? extends ClientRequest> operations, String error) {
+        inbox.post(() -> operations.forEach(operation -> dispatcher.reject((QueuedOperation) operation, error)));
+    }
+
+    @Override
+    public void restore(LogPosition position) {
+        inbox.post(() -> rebuilder.restore(position));
+    }
+
+    @Override
+    public void takeSnapshot() {
+        inbox.post(() -> {
+            if (state.outOfServiceError() == null) {
+                snapshots.capture();
+            } else {
+                replicator.snapshotAbandoned("the machine is being rebuilt");
+            }
+        });
+    }
+
+    /** Runs a task on the state machine thread after a delay. */
+    public void schedule(long nanos, Runnable task) {
+        thread.schedule(nanos, () -> inbox.post(task));
+    }
+
+    /** Whether all members support pub/sub messages, ticks, blocking commands and ACL users. Thread-safe. */
+    public boolean allSupportBlocking() {
+        return state.allSupportBlocking();
+    }
+
+    /** Runs a task in a batch of the state machine thread. Thread-safe. */
+    public void execute(Runnable task) {
+        inbox.post(task);
+    }
+
+    /** Sends a connection a message that is not a reply, such as a pub/sub message. State machine thread only. */
+    public void push(ReplyQueue replies, Consumer<ReplySink> message) {
+        replyScheduler.push(replies, message);
+    }
+
+    /**
+     * Writes an internal command to the log, for a built-in command that needs the result for further work.
+     * Thread-safe.
+     */
+    public CompletionStage<Result> write(Command command) {
+        InternalClient client = clients.openInternal();
+        return client.write(command).thenApply(answer -> {
+            client.close();
+            return answer.result();
+        });
+    }
+
+    /** Cancels a blocked command whose client has disconnected. Thread-safe. */
+    public void cancel(CommandPosition waiting) {
+        Command cancel = InternalCommands.cancel(waiting);
+        write(cancel).thenAccept(result -> {
+            if (result.isError()) {
+                inbox.post(() -> tickScheduler.propose(cancel));
+            }
+        });
+    }
+
+    /** Returns a future that the state machine thread completes after a delay. Thread-safe. */
+    public CompletionStage<Void> delay(long nanos) {
+        CompletableFuture<Void> time = new CompletableFuture<>();
+        thread.schedule(nanos, () -> time.complete(null));
+        return time;
+    }
+
+    private void checkLogReplayed() {
+        if (state.index() >= startupLastIndex) {
+            startupLastIndex = Long.MAX_VALUE;
+            hasReplayedLog = true;
+            authenticator.markCaughtUp();
+        }
+        if (hasReplayedLog && !state.configuration().members().isEmpty()) {
+            versionInUse = Math.max(versionInUse, state.configuration().machine()); // The version is never lowered.
+        }
+    }
+
+    /** Asks the state machine thread to process a connection whose queue has changed. Thread-safe. */
+    public void wake(ReplyQueue replies) {
+        inbox.post(() -> pending.touch(replies));
+    }
+
+    @Override
+    public boolean hasPendingDeliveryAcks() {
+        return deliveryAcks.hasPending();
+    }
+
+    @Override
+    public void close(Runnable after) {
+        clients.refuseNew();
+        rebuilder.stop();
+        inbox.post(divergenceDetector::stop);
+        inbox.post(replyScheduler::stop);
+        inbox.post(clients::stopPreparations);
+        inbox.post(elementRestorer::stop);
+        // Close after the end of the current batch, so that its replies are still sent.
+        inbox.post(() -> thread.execute(() -> {
+            thread.close();
+            clients.closeInProcess();
+            after.run();
+        }));
+    }
+
+    @Override
+    public void releaseResources() {
+        snapshotThread.close();
+        clients.closeInProcess();
+    }
+
+    @Override
+    public VersionRange versions() {
+        return state.machine().versions();
+    }
+
+    @Override
+    public ForwardedClient connect(ForwardedConnection connection, long term) {
+        return clients.openRemote(connection, term);
+    }
+
+    private void runBatch(List<Runnable> tasks) {
+        tasks.forEach(Runnable::run);
+        if (positionChanged) { // Publish the index before the replies, so that a client's next request finds its write
+            // applied.
+            metrics.add("entries_applied", Math.max(0, state.index() - appliedIndex));
+            appliedIndex = state.index();
+        }
+        elementRestorer.endBatch();
+        replyScheduler.endBatch(positionChanged);
+        pubSub.endBatch();
+        if (users.pollChanged()) {
+            clients.recheckPermissions();
+        }
+        if (positionChanged) {
+            positionChanged = false;
+            checkLogReplayed();
+            if (state.outOfServiceError() == null) {
+                replicator.applied(appliedIndex);
+                heap.applied(appliedIndex);
+                divergenceDetector.onApplied();
+                tickScheduler.scheduleNextTick();
+            }
+        }
+    }
+
+    @Override
+    public void onLocalDivergence(long index, long base, boolean again) {
+        inbox.post(() -> rebuilder.onLocalDivergence(index, base, again));
+    }
+
+    private final class StateChangeHandler implements StateListener {
+        @Override
+        public void changed() {
+            positionChanged = true;
+            users.applied(state.index(), state.users());
+        }
+
+        @Override
+        public void replaced() {
+            divergenceDetector.onStateReplaced();
+            replyScheduler.onStateReplaced();
+            pubSub.subscriptions().onStateReplaced(state.index());
+            appliedIndex = state.index();
+        }
+    }
+}

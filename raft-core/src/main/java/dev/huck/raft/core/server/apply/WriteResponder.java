@@ -1,0 +1,209 @@
+package dev.huck.raft.core.server.apply;
+
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.core.engine.reply.RecordedReply;
+import dev.huck.raft.core.model.entry.EntryCommandReader;
+import dev.huck.raft.core.server.blocking.BlockedClients;
+import dev.huck.raft.core.server.blocking.BlockedCommandWaker;
+import dev.huck.raft.core.server.blocking.DeliveryAckSender;
+import dev.huck.raft.core.server.blocking.UndeliveredElementRestorer;
+import dev.huck.raft.core.server.machine.BlockedCommand;
+import dev.huck.raft.core.server.machine.CommandContext;
+import dev.huck.raft.core.server.machine.CommandPosition;
+import dev.huck.raft.core.server.machine.CommittedCommandRunner;
+import dev.huck.raft.core.server.machine.StateMachineFault;
+import dev.huck.raft.core.server.queue.CommandLatencyRecorder;
+import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedOperation.OperationState;
+import dev.huck.raft.core.server.queue.QueuedOperation.OperationType;
+import dev.huck.raft.core.server.queue.ReplyQueue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs committed writes and directs their replies to this node's clients. The earlier reads of a write's connection run
+ * first, so that they never see the later write. State machine thread only.
+ */
+final class WriteResponder implements BlockedCommandWaker.BlockedCommandRetrier {
+    private final CommittedCommandRunner commands;
+    private final ReplyScheduler replyScheduler;
+    private final ReadExecutor reads;
+    private final RequestDispatcher dispatcher;
+    private final BlockedClients blockedClients;
+    private final CommandLatencyRecorder times;
+    private final UndeliveredElementRestorer elementRestorer;
+    private final DeliveryAckSender deliveryAcks;
+
+    WriteResponder(
+            CommittedCommandRunner commands,
+            ReplyScheduler replyScheduler,
+            ReadExecutor reads,
+            RequestDispatcher dispatcher,
+            BlockedClients blockedClients,
+            CommandLatencyRecorder times,
+            UndeliveredElementRestorer elementRestorer,
+            DeliveryAckSender deliveryAcks) {
+        this.elementRestorer = elementRestorer;
+        this.deliveryAcks = deliveryAcks;
+        this.commands = commands;
+        this.replyScheduler = replyScheduler;
+        this.reads = reads;
+        this.dispatcher = dispatcher;
+        this.blockedClients = blockedClients;
+        this.times = times;
+    }
+
+    /**
+     * Runs and answers a committed write, after the earlier reads of its connection. The reply goes to the client, or
+     * into a buffer if earlier replies are still outstanding.
+     *
+     * @param call the reader, positioned at the write
+     * @param context the context, positioned at the write
+     * @return false if the operation has already failed or been answered; the write was then not run
+     */
+    boolean answer(QueuedOperation write, EntryCommandReader call, CommandContext context) throws StateMachineFault {
+        if (write.state == OperationState.GONE) {
+            return false;
+        }
+        dispatcher.untrack(write);
+        answerEarlierOperations(write);
+        if (write.isAbandonedByClient()) {
+            replyScheduler.failForDepartedClient(write);
+        }
+        if (write.state != OperationState.WAITING) {
+            return false; // The client has already got UNKNOWN, and the write takes effect now.
+        }
+        ReplyQueue replies = write.replies;
+        boolean atHead = replies.queue.head() == write;
+        replies.guard().mustBeComplete(write.holdsBackLater);
+        times.begin();
+        boolean ended = commands.run(call, context, write.responder, replies.guard(), sinkFor(write, atHead));
+        times.ran(write);
+        if (ended) {
+            completeWrite(write, context, atHead);
+        } else {
+            write.recorded = null;
+            blockedClients.onBlocked(write, new CommandPosition(context.index(), context.ordinal()));
+            replyScheduler.touch(replies); // The client may have disconnected already.
+        }
+        return true;
+    }
+
+    /** Runs a committed command for which no client on this node awaits a reply. */
+    void run(EntryCommandReader call, CommandContext context) throws StateMachineFault {
+        boolean ended = commands.run(call, context, null, commands.discardingGuard(), null);
+        deliveryAcks.ran(call.origin(), ended, context);
+        if (blockedClients.orphans().remove(call.origin())) {
+            onOrphanRan(new CommandPosition(context.index(), context.ordinal()), ended, context);
+        }
+    }
+
+    private void onOrphanRan(CommandPosition id, boolean ended, CommandContext context) {
+        if (ended) {
+            elementRestorer.add(context);
+        } else {
+            blockedClients.onOrphanBlocked(id);
+        }
+    }
+
+    private void completeWrite(QueuedOperation write, CommandContext context, boolean atHead) {
+        ReplyQueue replies = write.replies;
+        boolean isDelivered = replies.guard().wasDelivered();
+        replies.highestIndexShown = Math.max(replies.highestIndexShown, context.index());
+        replyScheduler.touch(replies);
+        write.deliveryListener = (write.holdsBackLater && isDelivered) ? deliveryAcks.forLastCommand(context) : null;
+        if (atHead) {
+            replyScheduler.trackDelivery(write);
+            replyScheduler.pop(replies);
+        } else {
+            ReplyScheduler.markDone(write);
+        }
+        if (write.holdsBackLater && (!isDelivered || write.state == OperationState.FAILED)) {
+            write.isOrphan = true;
+            elementRestorer.add(context);
+        }
+    }
+
+    @Override
+    public boolean retry(BlockedCommand command, CommandContext context, boolean mayBlock) throws StateMachineFault {
+        QueuedOperation write = blockedClients.get(command.id());
+        if (write != null && write.isAbandonedByClient()) {
+            replyScheduler.failForDepartedClient(write);
+            write = null;
+        }
+        if (write == null) {
+            boolean ended = commands.retryBlocked(command, context, mayBlock, commands.discardingGuard(), null);
+            if (ended) {
+                deliveryAcks.ended(command.id(), context);
+            }
+            if (blockedClients.orphans().remove(command.id())) {
+                onOrphanRan(command.id(), ended, context);
+            }
+            return ended;
+        }
+        ReplyQueue replies = write.replies;
+        boolean atHead = replies.queue.head() == write;
+        replies.guard().mustBeComplete(write.holdsBackLater);
+        if (!commands.retryBlocked(command, context, mayBlock, replies.guard(), sinkFor(write, atHead))) {
+            write.recorded = null;
+            return false;
+        }
+        blockedClients.onCompleted(command.id(), write);
+        dispatcher.untrack(write);
+        completeWrite(write, context, atHead);
+        return true;
+    }
+
+    /**
+     * Runs the reads that precede a write on its connection, just before the write is applied, and writes all replies
+     * that are due.
+     */
+    private void answerEarlierOperations(QueuedOperation write) {
+        ReplyQueue replies = write.replies;
+        QueuedOperation next;
+        for (QueuedOperation each = replies.queue.head(); each != null && each != write; each = next) {
+            next = each.next;
+            boolean atHead = replies.queue.head() == each;
+            boolean isOpen = each.kind == OperationType.READ
+                    && (each.state == OperationState.READY || each.state == OperationState.WAITING);
+            if (isOpen && !needsLeaderReply(each, write)) {
+                ReplySink sink = sinkFor(each, atHead);
+                if (sink != null) {
+                    reads.answerBefore(write, each, sink, atHead);
+                }
+                ReplyScheduler.markDone(each);
+            }
+            replyScheduler.touch(replies);
+            if (atHead && replyScheduler.answer(replies, each)) {
+                replyScheduler.pop(replies);
+            }
+        }
+    }
+
+    /**
+     * Whether only the leader can still answer a forwarded read. That is the case if another forwarded command lies
+     * between the read and the write, and this node has not seen that command at its position in the log.
+     */
+    private static boolean needsLeaderReply(QueuedOperation read, QueuedOperation write) {
+        for (QueuedOperation later = read.next; read.forward && later != null && later != write; later = later.next) {
+            if (later.forward && (later.kind == OperationType.WRITE || later.isDecided())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Returns the sink for an operation's reply: the client's connection if the operation is at the head of the queue,
+     * and otherwise a buffer.
+     *
+     * @return the sink; null if the client has disconnected
+     */
+    private static @Nullable ReplySink sinkFor(QueuedOperation operation, boolean atHead) {
+        ReplySink sink = operation.replies.sink();
+        if (sink == null || atHead) {
+            return sink;
+        }
+        operation.recorded = new RecordedReply(operation.replies.maxBufferedReplyBytes());
+        return operation.recorded;
+    }
+}

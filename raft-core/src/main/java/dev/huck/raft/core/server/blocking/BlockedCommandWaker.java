@@ -1,0 +1,101 @@
+package dev.huck.raft.core.server.blocking;
+
+import dev.huck.raft.core.server.machine.BlockedCommand;
+import dev.huck.raft.core.server.machine.CommandContext;
+import dev.huck.raft.core.server.machine.CommandContext.PublishedMessage;
+import dev.huck.raft.core.server.machine.CommandContext.WakeSignal;
+import dev.huck.raft.core.server.machine.CommandPosition;
+import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.machine.StateMachineFault;
+import dev.huck.raft.core.server.pubsub.SubscriptionRegistry;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Processes the effects of a committed command before the next command runs: retries the blocked commands that it has
+ * signalled, and delivers the messages that it has published. State machine thread only.
+ */
+public final class BlockedCommandWaker {
+    private final ReplicatedState state;
+    private final BlockedCommandRetrier retrier;
+    private final BlockedClients blockedClients;
+    private final SubscriptionRegistry subscriptions;
+
+    /** Runs blocked commands again. */
+    public interface BlockedCommandRetrier {
+        /**
+         * Runs a blocked command again, and sends the reply if the command's client is connected to this node.
+         *
+         * @param context the context of the command that has woken the blocked command
+         * @param mayBlock false if the blocked command has timed out
+         * @return false if the command stays blocked
+         */
+        boolean retry(BlockedCommand command, CommandContext context, boolean mayBlock) throws StateMachineFault;
+    }
+
+    public BlockedCommandWaker(
+            ReplicatedState state,
+            BlockedCommandRetrier retrier,
+            BlockedClients blockedClients,
+            SubscriptionRegistry subscriptions) {
+        this.state = state;
+        this.retrier = retrier;
+        this.blockedClients = blockedClients;
+        this.subscriptions = subscriptions;
+    }
+
+    /** Processes the pending signals and messages of the last command, and those of the commands that it wakes. */
+    public void processEffects(CommandContext context) throws StateMachineFault {
+        while (context.hasPendingEffects()) {
+            for (PublishedMessage message = context.nextMessage(); message != null; message = context.nextMessage()) {
+                subscriptions.publish(context.index(), message);
+            }
+            WakeSignal signal = context.nextSignal();
+            if (signal != null) {
+                wake(signal.topic(), signal.all(), context);
+            }
+        }
+    }
+
+    private void wake(ByteBuffer topic, boolean all, CommandContext context) throws StateMachineFault {
+        BlockedCommand next = state.blockedCommands().next(topic, null);
+        while (next != null) {
+            boolean answered = retrier.retry(next, context, true);
+            if (!answered && !all) {
+                return;
+            }
+            next = state.blockedCommands().next(topic, next.id());
+        }
+    }
+
+    /**
+     * Ends a blocked command for {@code CLIENT UNBLOCK}.
+     *
+     * @param withError true to answer with an error; false to answer as if the command had timed out
+     */
+    public void unblock(CommandPosition id, boolean withError, CommandContext context) throws StateMachineFault {
+        BlockedCommand command = state.blockedCommands().get(id);
+        if (command != null && withError) {
+            state.blockedCommands().remove(id);
+            blockedClients.unblock(id);
+        } else if (command != null) {
+            retrier.retry(command, context, false);
+            processEffects(context);
+        }
+    }
+
+    /** Records that all commands of an entry have run. */
+    public void applied(long index) {
+        subscriptions.applied(index);
+    }
+
+    /** Answers the blocked commands that have timed out, after replicated time has advanced. */
+    public void expire(CommandContext context) throws StateMachineFault {
+        @Nullable BlockedCommand next = state.blockedCommands().firstToExpire();
+        while (next != null && next.deadline() <= context.nanos()) {
+            retrier.retry(next, context, false);
+            processEffects(context);
+            next = state.blockedCommands().firstToExpire();
+        }
+    }
+}

@@ -1,0 +1,128 @@
+package dev.huck.raft.core.server.command;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.core.platform.env.Disk;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.jvm.IoErrors;
+import dev.huck.raft.core.server.acl.AclFileFormat;
+import dev.huck.raft.core.server.acl.AclRuleException;
+import dev.huck.raft.core.server.acl.AclUserTable;
+import dev.huck.raft.core.server.acl.KnownCommandNames;
+import dev.huck.raft.core.server.acl.Latin1Strings;
+import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.machine.InternalCommands;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code ACL SAVE} and {@code ACL LOAD}, which use the file {@code users.acl} in the node's directory. The cluster does
+ * not need the file, as users are stored in the log and in snapshots. It lets an operator read and edit the users, and
+ * copy them to another cluster.
+ */
+final class AclFileCommands {
+    private static final String FILE_NAME = "users.acl";
+    private static final String TEMP_FILE_NAME = "users.acl.new";
+    private static final int MAX_FILE_BYTES = 64 << 20;
+
+    private final Environment environment;
+    /** The thread for file access, created by the first command that needs it. */
+    private @Nullable EventThread fileThread;
+
+    AclFileCommands(Environment environment) {
+        this.environment = environment;
+    }
+
+    private synchronized EventThread fileThread() {
+        if (fileThread == null) {
+            fileThread = environment.newThread("users");
+        }
+        return fileThread;
+    }
+
+    @FunctionalInterface
+    private interface AclFileTask<T> {
+        T run() throws IOException, AclRuleException;
+    }
+
+    private <T> CompletionStage<T> runAsync(AclFileTask<T> work) {
+        CompletableFuture<T> answer = new CompletableFuture<>();
+        fileThread().execute(() -> {
+            try {
+                answer.complete(work.run());
+            } catch (IOException e) {
+                answer.completeExceptionally(new HuckException.Rejected("ERR " + IoErrors.describe(e)));
+            } catch (AclRuleException e) {
+                answer.completeExceptionally(new HuckException.Rejected("ERR " + e.getMessage()));
+            }
+        });
+        return answer;
+    }
+
+    void save(ClientHandler client, Command command) {
+        client.answerLater(
+                () -> {
+                    AclUserTable all =
+                            new AclUserTable(client.context().authenticator().users());
+                    return runAsync(() -> {
+                        write(Latin1Strings.bytes(AclFileFormat.write(all)));
+                        return (Consumer<Reply>) Reply::ok;
+                    });
+                },
+                command);
+    }
+
+    private void write(byte[] bytes) throws IOException {
+        Disk disk = environment.disk();
+        try (Disk.File file = disk.open(TEMP_FILE_NAME)) {
+            file.truncate(0);
+            file.write(0, bytes, 0, bytes.length);
+            file.force();
+        }
+        disk.rename(TEMP_FILE_NAME, FILE_NAME);
+        disk.forceFolder("");
+    }
+
+    void load(ClientHandler client, Command command, KnownCommandNames known) {
+        AclCommands.requireAllMembersSupportAcl(client);
+        client.answerLater(
+                () -> runAsync(() -> AclFileFormat.read(FILE_NAME, Latin1Strings.of(read()), known))
+                        .thenCompose(table -> client.runner().write(InternalCommands.loadUsers(table)))
+                        .thenApply(result -> reply -> {
+                            if (result instanceof Result.Error error) {
+                                reply.error(error.message());
+                            } else {
+                                reply.ok();
+                            }
+                        }),
+                command);
+    }
+
+    private byte[] read() throws IOException {
+        Disk disk = environment.disk();
+        if (!disk.list("").contains(FILE_NAME)) {
+            throw new IOException("there is no file " + FILE_NAME + " in this node's directory; ACL SAVE writes one");
+        }
+        try (Disk.File file = disk.open(FILE_NAME)) {
+            if (file.length() > MAX_FILE_BYTES) {
+                throw new IOException(FILE_NAME + " is longer than " + (MAX_FILE_BYTES >> 20) + " MiB");
+            }
+            byte[] bytes = new byte[(int) file.length()];
+            int at = 0;
+            while (at < bytes.length) {
+                int read = file.read(at, bytes, at, bytes.length - at);
+                if (read <= 0) {
+                    throw new IOException(FILE_NAME + " became shorter while it was read");
+                }
+                at += read;
+            }
+            return bytes;
+        }
+    }
+}

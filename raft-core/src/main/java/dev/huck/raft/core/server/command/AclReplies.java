@@ -1,0 +1,81 @@
+package dev.huck.raft.core.server.command;
+
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.core.server.acl.AclLog;
+import dev.huck.raft.core.server.acl.AclUser;
+import dev.huck.raft.core.server.acl.Latin1Strings;
+import java.util.List;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** Writes the structured replies of {@code ACL GETUSER}, {@code ACL LIST} and {@code ACL LOG}, with Redis's fields. */
+final class AclReplies {
+    private AclReplies() {}
+
+    static void user(@Nullable AclUser user, Reply reply) {
+        if (user == null) {
+            reply.nil();
+            return;
+        }
+        reply.map(6);
+        reply.text("flags");
+        reply.set(user.flags().size());
+        user.flags().forEach(reply::text);
+        reply.text("passwords");
+        reply.array(user.passwords().size());
+        user.passwords().forEach(reply::text);
+        List<List<String>> permissions = user.permissions();
+        permissions(permissions.get(0), reply);
+        reply.text("selectors");
+        reply.array(permissions.size() - 1);
+        for (List<String> selector : permissions.subList(1, permissions.size())) {
+            reply.map(3);
+            permissions(selector, reply);
+        }
+    }
+
+    private static void permissions(List<String> permissions, Reply reply) {
+        List<String> titles = List.of("commands", "keys", "channels");
+        for (int i = 0; i < titles.size(); i++) {
+            reply.text(titles.get(i));
+            reply.bulk(Latin1Strings.bytes(permissions.get(i)));
+        }
+    }
+
+    static void list(SortedMap<String, AclUser> users, Reply reply) {
+        reply.array(users.size());
+        users.forEach((name, user) -> reply.bulk(Latin1Strings.bytes("user " + name + " " + user)));
+    }
+
+    /**
+     * Writes the reply to {@code ACL LOG}.
+     *
+     * @param now the current time in milliseconds since the epoch
+     */
+    static void log(List<AclLog.AclLogEntry> events, long now, Reply reply) {
+        reply.array(events.size());
+        for (AclLog.AclLogEntry event : events) {
+            reply.map(10);
+            reply.text("count");
+            reply.integer(event.count());
+            reply.text("reason");
+            reply.text(event.reason());
+            reply.text("context");
+            reply.text(event.context());
+            reply.text("object");
+            reply.bulk(Latin1Strings.bytes(event.object()));
+            reply.text("username");
+            reply.bulk(Latin1Strings.bytes(event.user()));
+            reply.text("age-seconds");
+            reply.decimal((now - event.updated()) / 1000.0);
+            reply.text("client-info");
+            reply.text(event.client());
+            reply.text("entry-id");
+            reply.integer(event.id());
+            reply.text("timestamp-created");
+            reply.integer(event.created());
+            reply.text("timestamp-last-updated");
+            reply.integer(event.updated());
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package dev.huck.raft.core.server.command;
+
+import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandRegistry;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.KeySpec;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.internal.Glob;
+import dev.huck.raft.core.server.catalog.CommandCatalog;
+import dev.huck.raft.core.server.catalog.CommandDocsReply;
+import dev.huck.raft.core.server.catalog.CommandInfoReply;
+import dev.huck.raft.core.server.connection.ClientHandler;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * {@code COMMAND} and its subcommands. Clients use them to find the key arguments of commands, and {@code redis-cli} to
+ * show hints.
+ */
+final class CommandIntrospectionCommands {
+    private final Function<ClientHandler, CommandCatalog> catalog;
+
+    /**
+     * @param catalog returns the commands to describe
+     */
+    CommandIntrospectionCommands(Function<ClientHandler, CommandCatalog> catalog) {
+        this.catalog = catalog;
+    }
+
+    /** Writes a reply from the catalog of commands. */
+    @FunctionalInterface
+    private interface CatalogReplyWriter {
+        void write(Command command, CommandCatalog catalog, Reply reply);
+    }
+
+    void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
+        table.add(
+                CommandSpec.of("command", Arity.atLeast(0), "loading", "stale", "while_full", "reserved")
+                        .help("Describes every command."),
+                answer((command, all, reply) -> CommandInfoReply.write(all.commands(), all, reply)));
+        table.add(
+                spec("count", Arity.arity(1)).help("Returns the number of commands."),
+                answer((command, all, reply) -> reply.integer(all.commands().size())));
+        table.add(
+                spec("docs", Arity.atLeast(1))
+                        .help("Returns help for these commands, or for all.", "[command-name ...]"),
+                answer((command, all, reply) -> CommandDocsReply.write(requestedCommands(command, all), all, reply)));
+        table.add(
+                spec("getkeys", Arity.atLeast(2)).help("Returns the keys in a command.", "command", "[argument ...]"),
+                answer(CommandIntrospectionCommands::keys));
+        table.add(
+                spec("getkeysandflags", Arity.atLeast(2))
+                        .help("Returns the keys in a command, and how it accesses them.", "command", "[argument ...]"),
+                answer(CommandIntrospectionCommands::keysAndFlags));
+        table.add(
+                spec("info", Arity.atLeast(1)).help("Describes these commands, or all.", "[command-name ...]"),
+                answer((command, all, reply) -> CommandInfoReply.write(requestedCommands(command, all), all, reply)));
+        table.add(
+                spec("list", Arity.atLeast(1))
+                        .help(
+                                "Returns the names of commands and their subcommands.",
+                                "[FILTERBY MODULE name|ACLCAT category|PATTERN pattern]"),
+                answer(CommandIntrospectionCommands::list));
+    }
+
+    private static CommandSpec spec(String subcommand, Arity arity) {
+        return CommandSpec.of("command|" + subcommand, arity, "loading", "stale");
+    }
+
+    private BuiltInCommandHandler answer(CatalogReplyWriter answer) {
+        return (client, command) -> {
+            CommandCatalog all = catalog.apply(client);
+            client.answer(reply -> answer.write(command, all, reply), command);
+        };
+    }
+
+    /** Returns the commands named as arguments, with null for unknown ones; all commands if none is named. */
+    private static List<? extends @Nullable CommandSpec> requestedCommands(Command command, CommandCatalog all) {
+        if (command.count() == 1) {
+            return all.commands();
+        }
+        List<@Nullable CommandSpec> found = new ArrayList<>();
+        for (int i = 1; i < command.count(); i++) {
+            found.add(all.findByName(command.string(i)));
+        }
+        return found;
+    }
+
+    private static void list(Command command, CommandCatalog all, Reply reply) {
+        Predicate<CommandSpec> filter = filter(command);
+        List<String> names =
+                all.all().stream().filter(filter).map(CommandSpec::name).toList();
+        reply.array(names.size());
+        names.forEach(reply::text);
+    }
+
+    private static Predicate<CommandSpec> filter(Command command) {
+        if (command.count() == 1) {
+            return spec -> true;
+        }
+        if (command.count() == 4 && command.is(1, "filterby")) {
+            String wanted = command.string(3).toLowerCase(Locale.ROOT);
+            if (command.is(2, "module")) {
+                return spec -> false;
+            } else if (command.is(2, "aclcat")) {
+                return spec -> spec.allCategories().contains("@" + wanted);
+            } else if (command.is(2, "pattern")) {
+                Glob pattern = new Glob(command.bytes(3), true);
+                return spec -> pattern.matches(spec.name().getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        throw CommandException.syntax();
+    }
+
+    private record KeyAccess(byte[] name, Set<String> access) {}
+
+    private static void keys(Command command, CommandCatalog all, Reply reply) {
+        List<KeyAccess> keys = keys(command.carried(1), all);
+        reply.array(keys.size());
+        keys.forEach(key -> reply.bulk(key.name));
+    }
+
+    private static void keysAndFlags(Command command, CommandCatalog all, Reply reply) {
+        List<KeyAccess> keys = keys(command.carried(1), all);
+        reply.array(keys.size());
+        for (KeyAccess key : keys) {
+            reply.array(2);
+            reply.bulk(key.name);
+            CommandInfoReply.writeSortedSet(key.access, reply);
+        }
+    }
+
+    private static List<KeyAccess> keys(Command asked, CommandCatalog all) {
+        CommandSpec spec = all.resolve(asked);
+        if (spec == null) {
+            throw new CommandException("ERR Invalid command specified");
+        }
+        if (!spec.arity().accepts(asked.count())) {
+            throw new CommandException("ERR Invalid number of arguments specified for command");
+        }
+        List<KeySpec> specs = spec.keySpecs().stream()
+                .filter(keys -> !keys.access().contains("not_key"))
+                .toList();
+        if (specs.isEmpty()) {
+            throw new CommandException("ERR The command has no key arguments");
+        }
+        List<KeyAccess> found = new ArrayList<>();
+        for (KeySpec keys : specs) {
+            for (int position : keys.places(asked)) {
+                found.add(new KeyAccess(asked.bytes(position), keys.access()));
+            }
+        }
+        if (found.isEmpty() && !spec.flags().contains("no_mandatory_keys")) {
+            throw new CommandException("ERR Invalid arguments specified for command");
+        }
+        return found;
+    }
+}

@@ -1,0 +1,169 @@
+package dev.huck.raft.core.server.command;
+
+import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandRegistry;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.internal.Redis;
+import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
+import dev.huck.raft.core.platform.jvm.SlowLog;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * {@code SLOWLOG}, {@code LATENCY}, {@code MEMORY} and similar commands that monitoring tools send to inspect a server.
+ */
+final class DiagnosticCommands {
+    private static final String NO_LATENCY =
+            "Latency events are not recorded. SLOWLOG has the slowest commands, INFO raft and RAFT INFO what the node"
+                    + " measures.";
+
+    private final SlowLog slowLog;
+    private final SnapshotStore snapshots;
+    private final ClientMemoryBudget budget;
+    private final long startedSeconds;
+
+    DiagnosticCommands(SlowLog slowLog, SnapshotStore snapshots, ClientMemoryBudget budget, long wallNanos) {
+        this.slowLog = slowLog;
+        this.snapshots = snapshots;
+        this.budget = budget;
+        this.startedSeconds = wallNanos / 1_000_000_000L;
+    }
+
+    void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
+        slowLog(table);
+        latency(table);
+        memory(table);
+        table.container("module", "Redis's modules, which can't be loaded here.");
+        table.add(
+                CommandSpec.of("module|list", Arity.arity(1), "admin", "noscript")
+                        .help("Returns nothing."),
+                BuiltInCommandHandler.answer((command, reply) -> reply.array(0)));
+        table.add(
+                CommandSpec.of("lolwut", Arity.atLeast(0), "readonly", "fast")
+                        .help("Returns the version of Redis whose commands this node has.", "[VERSION version]"),
+                BuiltInCommandHandler.answer((command, reply) -> reply.verbatim("Redis ver. " + Redis.VERSION + "\n")));
+        table.add(
+                CommandSpec.of("lastsave", Arity.arity(0), "loading", "stale", "fast")
+                        .categories("@admin", "@dangerous")
+                        .help("Returns when the newest snapshot was taken, in seconds since the epoch."),
+                BuiltInCommandHandler.answer((command, reply) -> {
+                    SnapshotStore.SnapshotInfo newest = snapshots.newest();
+                    reply.integer(newest == null ? startedSeconds : newest.stamp() / 1_000_000_000L);
+                }));
+    }
+
+    private void slowLog(CommandRegistry.Builder<BuiltInCommandHandler> table) {
+        table.container("slowlog", "Shows this node's slowest commands.");
+        table.add(
+                admin("slowlog|get", Arity.arity(1, 2))
+                        .help("Returns the newest slow commands; -1 for all, 10 by default.", "[count]"),
+                BuiltInCommandHandler.answer((command, reply) -> writeSlowLog(count(command), reply)));
+        table.add(
+                admin("slowlog|len", Arity.arity(1)).help("Returns how many there are."),
+                BuiltInCommandHandler.answer((command, reply) -> reply.integer(slowLog.size())));
+        table.add(
+                admin("slowlog|reset", Arity.arity(1)).help("Forgets all."),
+                BuiltInCommandHandler.answer((command, reply) -> {
+                    slowLog.clear();
+                    reply.ok();
+                }));
+    }
+
+    private static CommandSpec admin(String name, Arity arity, String... more) {
+        return CommandSpec.of(
+                name,
+                arity,
+                Stream.concat(Stream.of("admin", "loading", "stale"), Stream.of(more))
+                        .toArray(String[]::new));
+    }
+
+    private static int count(Command command) {
+        long count = 10;
+        if (command.count() == 2) {
+            try {
+                count = command.integer(1);
+            } catch (CommandException e) {
+                count = -2;
+            }
+        }
+        if (count < -1) {
+            throw new CommandException("ERR count should be greater than or equal to -1");
+        }
+        return count == -1 ? Integer.MAX_VALUE : (int) Math.min(count, Integer.MAX_VALUE);
+    }
+
+    private void writeSlowLog(int count, Reply reply) {
+        List<SlowLog.SlowLogEntry> entries = slowLog.newest(count);
+        reply.array(entries.size());
+        for (SlowLog.SlowLogEntry entry : entries) {
+            reply.array(6);
+            reply.integer(entry.number());
+            reply.integer(entry.seconds());
+            reply.integer(entry.micros());
+            reply.array(entry.words().size());
+            entry.words().forEach(reply::bulk);
+            reply.text(entry.remote());
+            reply.text(""); // The client's name is left empty, because only the connection's own thread knows it.
+        }
+    }
+
+    /**
+     * Declares {@code LATENCY} with the replies that Redis gives while latency monitoring is off, which is its default.
+     */
+    private static void latency(CommandRegistry.Builder<BuiltInCommandHandler> table) {
+        table.container("latency", "Latency events, which are not recorded: see SLOWLOG.");
+        table.add(
+                admin("latency|doctor", Arity.arity(1), "noscript").help("Says what to look at instead."),
+                BuiltInCommandHandler.answer((command, reply) -> reply.verbatim(NO_LATENCY)));
+        table.add(
+                admin("latency|graph", Arity.arity(2), "noscript").help("Says that there are no samples.", "event"),
+                BuiltInCommandHandler.answer((command, reply) ->
+                        reply.error("ERR No samples available for event '" + command.string(1) + "'")));
+        table.add(
+                admin("latency|history", Arity.arity(2), "noscript").help("Returns nothing.", "event"),
+                BuiltInCommandHandler.answer((command, reply) -> reply.array(0)));
+        table.add(
+                admin("latency|latest", Arity.arity(1), "noscript").help("Returns nothing."),
+                BuiltInCommandHandler.answer((command, reply) -> reply.array(0)));
+        table.add(
+                admin("latency|reset", Arity.atLeast(1), "noscript").help("Returns 0.", "[event ...]"),
+                BuiltInCommandHandler.answer((command, reply) -> reply.integer(0)));
+    }
+
+    /** Returns the text of {@code MEMORY DOCTOR} for the given heap usage. */
+    static String memoryDoctorAdvice(long used, long maxBytes) {
+        return used > maxBytes / 10 * 9
+                ? "The heap is nearly full, perhaps with garbage: see INFO memory, and start all nodes with a larger one"
+                        + " (-Xmx) if it stays so."
+                : "I can't find any memory issue in this node.";
+    }
+
+    private void memory(CommandRegistry.Builder<BuiltInCommandHandler> table) {
+        table.container("memory", "Shows how much memory is used.");
+        table.add(
+                CommandSpec.of("memory|doctor", Arity.arity(1)).help("Says whether the heap is nearly full."),
+                BuiltInCommandHandler.answer((command, reply) -> {
+                    Runtime heap = Runtime.getRuntime();
+                    reply.verbatim(memoryDoctorAdvice(heap.totalMemory() - heap.freeMemory(), heap.maxMemory()));
+                }));
+        table.add(
+                CommandSpec.of("memory|stats", Arity.arity(1)).help("Returns what the node counts."),
+                BuiltInCommandHandler.answer((command, reply) -> {
+                    Runtime heap = Runtime.getRuntime();
+                    reply.map(4);
+                    number("total.allocated", heap.totalMemory() - heap.freeMemory(), reply);
+                    number("heap.max", heap.maxMemory(), reply);
+                    number("commands.under.way", budget.held(), reply);
+                    number("commands.under.way.limit", budget.limit(), reply);
+                }));
+    }
+
+    private static void number(String name, long value, Reply reply) {
+        reply.text(name);
+        reply.integer(value);
+    }
+}

@@ -1,0 +1,263 @@
+package dev.huck.raft.core.server.command;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Redirect;
+import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.api.internal.Redis;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.jvm.ClientCounters;
+import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
+import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
+import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
+import dev.huck.raft.core.server.connection.ClientHandler;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Builds the reply to {@code INFO}: the fields that clients and dashboards expect from Redis, RedisRaft's fields, and
+ * the state machine's own fields.
+ */
+final class InfoCommand {
+    private static final Logger LOG = LoggerFactory.getLogger(InfoCommand.class);
+
+    private static final Set<String> EVERYTHING = Set.of("all", "everything");
+    /** This section is long, so it is shown only on request, as in Redis. */
+    private static final String COMMANDS = "Commandstats";
+
+    private final Environment env;
+    private final Options options;
+    private final ClusterAdmin cluster;
+    private final RedisTopology topology;
+    private final ClientCounters counters;
+    private final CommandStats commands;
+    private final ClientMemoryBudget budget;
+    private final Supplier<String> maxClients;
+    private final long started;
+
+    InfoCommand(
+            Environment env,
+            Options options,
+            ClusterAdmin cluster,
+            RedisTopology topology,
+            ClientCounters counters,
+            CommandStats commands,
+            ClientMemoryBudget budget,
+            Supplier<String> maxClients) {
+        this.env = env;
+        this.options = options;
+        this.cluster = cluster;
+        this.topology = topology;
+        this.counters = counters;
+        this.commands = commands;
+        this.budget = budget;
+        this.maxClients = maxClients;
+        this.started = env.nanoTime();
+    }
+
+    /** Returns the requested sections. Called only on the state machine thread. */
+    String text(Command command, ClientHandler client) {
+        Set<String> wanted = new HashSet<>();
+        for (int i = 0; i < command.count(); i++) {
+            wanted.add(command.string(i).toLowerCase(Locale.ROOT));
+        }
+        boolean all = wanted.stream().anyMatch(EVERYTHING::contains);
+        boolean isDefault = wanted.isEmpty() || wanted.contains("default");
+        StringBuilder text = new StringBuilder();
+        sections(client).forEach((title, lines) -> {
+            if (all || (isDefault && !title.equals(COMMANDS)) || wanted.contains(title.toLowerCase(Locale.ROOT))) {
+                text.append(text.isEmpty() ? "# " : "\r\n# ").append(title).append("\r\n");
+                lines.forEach((name, value) ->
+                        text.append(name).append(':').append(value).append("\r\n"));
+            }
+        });
+        return text.toString();
+    }
+
+    private Map<String, Map<String, String>> sections(ClientHandler client) {
+        NodeStatus status = cluster.status();
+        Map<String, Map<String, String>> sections = new LinkedHashMap<>();
+        sections.put("Server", lines(line -> server(status, line)));
+        sections.put("Clients", lines(line -> clients(client, line)));
+        sections.put("Memory", lines(this::memory));
+        // Report loading while the state machine is rebuilt, so that clients that wait for Redis to load its data wait
+        // for the rebuild.
+        sections.put(
+                "Persistence",
+                lines(line -> line.accept("loading", client.runner().outOfServiceError() == null ? 0 : 1)));
+        sections.put("Stats", lines(this::stats));
+        sections.put("Replication", lines(this::replication));
+        sections.put("CPU", lines(InfoCommand::cpu));
+        sections.put(COMMANDS, lines(commands::lines));
+        sections.put("Errorstats", lines(this::errors));
+        sections.put("Cluster", lines(line -> line.accept("cluster_enabled", 1)));
+        sections.put("Raft", lines(line -> {
+            raft(status, line);
+            client.runner().reportSessionStats(line);
+        }));
+        sections.put("Keyspace", new LinkedHashMap<>());
+        try {
+            client.context().machine().info().forEach((title, lines) -> sections.computeIfAbsent(
+                            title, none -> new LinkedHashMap<>())
+                    .putAll(lines));
+        } catch (Throwable e) {
+            LOG.error("the machine's part of INFO failed", e);
+        }
+        return sections;
+    }
+
+    private static Map<String, String> lines(java.util.function.Consumer<BiConsumer<String, Object>> section) {
+        Map<String, String> lines = new LinkedHashMap<>();
+        section.accept((name, value) -> lines.put(name, value.toString()));
+        return lines;
+    }
+
+    private void server(NodeStatus status, BiConsumer<String, Object> line) {
+        long uptime = (env.nanoTime() - started) / 1_000_000_000L;
+        line.accept("redis_version", Redis.VERSION);
+        line.accept("redis_mode", options.redirect() == Redirect.MOVED ? "cluster" : "standalone");
+        line.accept(
+                "os",
+                System.getProperty("os.name") + " " + System.getProperty("os.version") + " "
+                        + System.getProperty("os.arch"));
+        line.accept("arch_bits", System.getProperty("os.arch", "").contains("64") ? 64 : 32);
+        line.accept("java_version", Runtime.version());
+        line.accept("process_id", ProcessHandle.current().pid());
+        line.accept("run_id", String.format(Locale.ROOT, "%016x%024x", status.storeId(), started));
+        line.accept("tcp_port", port(ownAddress(status)));
+        line.accept("uptime_in_seconds", uptime);
+        line.accept("uptime_in_days", Duration.ofSeconds(uptime).toDays());
+    }
+
+    private String ownAddress(NodeStatus status) {
+        for (MemberInfo member : status.members()) {
+            if (member.storeId() == status.storeId()) {
+                return member.address();
+            }
+        }
+        return options.advertise().orElse(options.address());
+    }
+
+    private static String port(String address) {
+        return HostPort.parse(address).map(at -> Integer.toString(at.port())).orElse("");
+    }
+
+    private static String host(String address) {
+        return HostPort.parse(address).map(HostPort::host).orElse("");
+    }
+
+    private void clients(ClientHandler client, BiConsumer<String, Object> line) {
+        line.accept("connected_clients", counters.connected.get());
+        line.accept("maxclients", maxClients.get());
+        line.accept("blocked_clients", client.context().connections().blockedCount());
+    }
+
+    private void memory(BiConsumer<String, Object> line) {
+        Runtime runtime = Runtime.getRuntime();
+        long used = runtime.totalMemory() - runtime.freeMemory();
+        line.accept("used_memory", used);
+        line.accept("used_memory_human", human(used));
+        line.accept("total_heap", runtime.totalMemory());
+        line.accept("maxmemory", runtime.maxMemory());
+        line.accept("maxmemory_human", human(runtime.maxMemory()));
+        line.accept("maxmemory_policy", "noeviction");
+        line.accept("commands_under_way_bytes", budget.held());
+        line.accept("commands_under_way_limit", budget.limit());
+    }
+
+    private static String human(long bytes) {
+        return String.format(Locale.ROOT, "%.2fM", bytes / 1048576.0);
+    }
+
+    private void stats(BiConsumer<String, Object> line) {
+        line.accept("total_connections_received", counters.connections.sum());
+        line.accept("total_commands_processed", counters.commands.sum());
+        line.accept("instantaneous_ops_per_sec", counters.perSecond(env.nanoTime()));
+        line.accept("total_error_replies", counters.errors.total());
+    }
+
+    private void errors(BiConsumer<String, Object> line) {
+        counters.errors.byCode().forEach((code, count) -> line.accept("errorstat_" + code, "count=" + count));
+    }
+
+    private void replication(BiConsumer<String, Object> line) {
+        TopologyView view = topology.view();
+        boolean leads = view.leads();
+        line.accept("role", leads ? "master" : "slave");
+        if (!leads) {
+            TopologyNode master = view.master;
+            line.accept("master_host", master == null ? "" : master.host());
+            line.accept("master_port", master == null ? 0 : master.port());
+            line.accept("master_link_status", view.hasLeader() ? "up" : "down");
+            line.accept("slave_repl_offset", view.status.appliedIndex());
+            line.accept("slave_read_only", options.forward() ? 0 : 1);
+        }
+        List<TopologyNode> replicas = leads ? view.replicas() : List.of();
+        line.accept(
+                "connected_slaves",
+                replicas.stream().filter(node -> !node.isSilent()).count());
+        int number = 0;
+        for (TopologyNode node : replicas) {
+            line.accept(
+                    "slave" + number++,
+                    "ip=" + node.host() + ",port=" + node.port() + ",state=" + (node.isSilent() ? "offline" : "online")
+                            + ",offset=" + node.applied() + ",lag=0");
+        }
+        line.accept("master_repl_offset", view.status.commitIndex());
+    }
+
+    private static void cpu(BiConsumer<String, Object> line) {
+        ProcessHandle.current().info().totalCpuDuration().ifPresent(cpu -> {
+            line.accept("used_cpu_sys", "0.000000");
+            line.accept("used_cpu_user", String.format(Locale.ROOT, "%.6f", cpu.toNanos() / 1e9));
+        });
+    }
+
+    private void raft(NodeStatus status, BiConsumer<String, Object> line) {
+        line.accept("raft_node_id", status.id());
+        line.accept("raft_cluster_id", Long.toHexString(status.clusterId()));
+        line.accept("raft_state", status.clusterId() == 0 ? "uninitialized" : "up");
+        line.accept("raft_role", status.role().name().toLowerCase(Locale.ROOT));
+        boolean voting = status.members().stream().anyMatch(m -> m.storeId() == status.storeId() && m.voter());
+        line.accept("raft_is_voting", voting ? "yes" : "no");
+        Map<String, String> stats = cluster.stats();
+        line.accept("raft_recovering", stats.getOrDefault("recovering", "no"));
+        line.accept("raft_disk_space", stats.getOrDefault("disk_space", "ok"));
+        String leaderId = status.members().stream()
+                .filter(m -> m.address().equals(status.leader().orElse("")))
+                .map(MemberInfo::id)
+                .findFirst()
+                .orElse("");
+        line.accept("raft_leader_id", leaderId);
+        line.accept("raft_current_term", status.term());
+        line.accept("raft_num_nodes", status.members().size());
+        line.accept(
+                "raft_num_voting_nodes",
+                status.members().stream().filter(MemberInfo::voter).count());
+        int number = 1;
+        for (MemberInfo member : status.members()) {
+            line.accept(
+                    "raft_node" + number++,
+                    "id=" + member.id() + ",voting=" + (member.voter() ? "yes" : "no") + ",addr="
+                            + host(member.address()) + ",port=" + port(member.address()));
+        }
+        line.accept("raft_current_index", status.lastIndex());
+        line.accept("raft_commit_index", status.commitIndex());
+        line.accept("raft_last_applied_index", status.appliedIndex());
+        line.accept("raft_snapshot_last_idx", status.snapshotIndex());
+        line.accept("raft_log_entries", status.lastIndex() - status.snapshotIndex());
+        cluster.metrics().forEach((name, value) -> line.accept("raft_" + name, value));
+    }
+}

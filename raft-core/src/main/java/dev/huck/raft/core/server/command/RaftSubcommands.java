@@ -1,0 +1,101 @@
+package dev.huck.raft.core.server.command;
+
+import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandRegistry;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.ConfigurationInfo;
+import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.server.connection.ClientHandler;
+import java.util.Locale;
+
+/**
+ * {@code RAFT} and its subcommands: shows and changes the membership, sets how a connection reads, and manages client
+ * sessions.
+ */
+final class RaftSubcommands {
+    private final ClusterAdmin cluster;
+
+    RaftSubcommands(ClusterAdmin cluster) {
+        this.cluster = cluster;
+    }
+
+    void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
+        table.container("raft", "Shows and changes the cluster, and sets how this connection reads.", "while_full");
+        table.add(
+                spec("config", Arity.arity(1))
+                        .help("Returns the configuration in force: its index, its state, and the members."),
+                BuiltInCommandHandler.answer((command, reply) -> configuration(reply)));
+        for (MembershipStepSyntax step : MembershipStepSyntax.ALL) {
+            table.add(step.spec(), this::change);
+        }
+        table.add(
+                spec("transfer", Arity.arity(1, 2))
+                        .flags("admin")
+                        .help(
+                                "Transfers leadership to this voter, or to the most up-to-date one; answers when done.",
+                                "[member]"),
+                this::transfer);
+        ReadConsistencyCommands.declare(table);
+        SessionCommands.declare(table);
+    }
+
+    private static CommandSpec spec(String subcommand, Arity arity) {
+        return CommandSpec.of("raft|" + subcommand, arity);
+    }
+
+    private void transfer(ClientHandler client, Command command) {
+        String transferee = command.count() == 2 ? command.string(1) : "";
+        if (command.count() == 2 && transferee.isEmpty()) {
+            throw new CommandException(ClusterAdmin.UNKNOWN_PEER);
+        }
+        client.answerLater(() -> cluster.transferLeadership(transferee).thenApply(done -> Reply::ok), command);
+    }
+
+    private void change(ClientHandler client, Command command) {
+        MembershipChange change = MembershipStepSyntax.parse(command);
+        client.answerLater(() -> cluster.changeMembers(change).thenApply(done -> Reply::ok), command);
+    }
+
+    private void configuration(Reply reply) {
+        NodeStatus status = cluster.status();
+        ConfigurationInfo configuration = status.configuration();
+        reply.map(6);
+        reply.text("index");
+        reply.integer(configuration.index());
+        reply.text("committed");
+        reply.text(configuration.committed() ? "yes" : "no");
+        reply.text("state");
+        reply.text(configuration.joint() ? "joint" : configuration.planned() ? "planned" : "settled");
+        reply.text("protocol");
+        reply.integer(configuration.protocol());
+        reply.text("machine");
+        reply.integer(configuration.machine());
+        reply.text("members");
+        reply.array(status.members().size());
+        status.members().forEach(member -> member(member, reply));
+    }
+
+    private static void member(MemberInfo member, Reply reply) {
+        reply.map(7);
+        reply.text("id");
+        reply.text(member.id());
+        reply.text("address");
+        reply.text(member.address());
+        reply.text("voting");
+        reply.text(member.voting().name().toLowerCase(Locale.ROOT));
+        reply.text("store");
+        reply.text(Long.toHexString(member.storeId()));
+        reply.text("protocol");
+        reply.text(member.protocol().toString());
+        reply.text("machine");
+        reply.text(member.machine().toString());
+        reply.text("applied");
+        member.appliedIndex().ifPresentOrElse(reply::integer, reply::nil);
+    }
+}

@@ -1,0 +1,228 @@
+package dev.huck.raft.core.server.command;
+
+import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandRegistry;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
+import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
+import dev.huck.raft.core.server.connection.ClientHandler;
+import dev.huck.raft.core.server.machine.HashSlot;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * {@code CLUSTER}, with which Redis Cluster clients find the leader: the leader owns all hash slots, and the other
+ * members appear as its replicas.
+ */
+final class RedisClusterCommands {
+    private final RedisTopology topology;
+    private final Supplier<Client> clients;
+
+    RedisClusterCommands(RedisTopology topology, Supplier<Client> clients) {
+        this.topology = topology;
+        this.clients = clients;
+    }
+
+    void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
+        table.group("cluster");
+        table.container("cluster", "Tells clients of Redis Cluster which node leads.");
+        add(table, "info", "Returns whether a node leads, and how many there are.", this::info);
+        add(
+                table,
+                "links",
+                "Returns nothing: RAFT CONFIG and INFO raft show the members.",
+                view -> reply -> reply.array(0));
+        add(
+                table,
+                "myid",
+                "Returns this node's id.",
+                view -> reply -> reply.text(view.self().id()));
+        addWithHealth(table, "nodes", "Returns the members, one a line.", view -> reply -> reply.verbatim(nodes(view)));
+        addWithHealth(table, "shards", "Returns the members and their roles.", view -> reply -> shards(view, reply));
+        add(
+                table,
+                "slots",
+                "Returns which node has the slots: the leader has all.",
+                view -> reply -> slots(view, reply));
+        table.add(
+                CommandSpec.of("cluster|keyslot", Arity.arity(2), "stale").help("Returns a key's slot.", "key"),
+                BuiltInCommandHandler.answer((command, reply) -> reply.integer(HashSlot.of(command.bytes(1)))));
+        table.add(
+                CommandSpec.of("cluster|countkeysinslot", Arity.arity(2), "stale")
+                        .help("Returns how many keys a slot has. Looks at all keys.", "slot"),
+                this::countKeysInSlot);
+        table.group("cluster", "@connection");
+        table.add(
+                ignored("readonly", "loading", "stale", "fast"),
+                BuiltInCommandHandler.answer((command, reply) -> reply.ok()));
+        table.add(
+                ignored("readwrite", "loading", "stale", "fast"),
+                BuiltInCommandHandler.answer((command, reply) -> reply.ok()));
+        table.add(ignored("asking", "fast"), BuiltInCommandHandler.answer((command, reply) -> reply.ok()));
+        table.group("server", "@admin", "@dangerous");
+        table.add(
+                CommandSpec.of("role", Arity.arity(0), "noscript", "loading", "stale", "fast")
+                        .help("Returns whether this node is the master, which means that it leads."),
+                BuiltInCommandHandler.answer((command, reply) -> role(topology.view(), reply)));
+    }
+
+    private static CommandSpec ignored(String name, String... flags) {
+        return CommandSpec.of(name, Arity.arity(0), flags)
+                .help("Accepted without effect: RAFT READ sets how a connection reads.");
+    }
+
+    /** Creates a reply from one consistent view of the cluster's topology. */
+    private interface TopologyReplyWriter {
+        Consumer<Reply> of(TopologyView view);
+    }
+
+    private void add(
+            CommandRegistry.Builder<BuiltInCommandHandler> table,
+            String name,
+            String help,
+            TopologyReplyWriter answer) {
+        table.add(spec(name, help), BuiltInCommandHandler.answer((command, reply) -> answer.of(topology.view())
+                .accept(reply)));
+    }
+
+    private void addWithHealth(
+            CommandRegistry.Builder<BuiltInCommandHandler> table,
+            String name,
+            String help,
+            TopologyReplyWriter answer) {
+        table.add(
+                spec(name, help),
+                (client, command) -> client.answerLater(
+                        () -> topology.pollMembers().thenApply(known -> answer.of(topology.view())), command));
+    }
+
+    private static CommandSpec spec(String name, String help) {
+        return CommandSpec.of("cluster|" + name, Arity.arity(1), "stale").help(help);
+    }
+
+    private Consumer<Reply> info(TopologyView view) {
+        String state = view.hasLeader() ? "ok" : "fail";
+        int slots = view.master == null ? 0 : HashSlot.COUNT;
+        String text = "cluster_state:" + state
+                + "\r\ncluster_slots_assigned:" + slots
+                + "\r\ncluster_slots_ok:" + (view.hasLeader() ? slots : 0)
+                + "\r\ncluster_slots_pfail:0\r\ncluster_slots_fail:" + (view.hasLeader() ? 0 : slots)
+                + "\r\ncluster_known_nodes:" + view.nodes.size()
+                + "\r\ncluster_size:" + (view.master == null ? 0 : 1)
+                + "\r\ncluster_current_epoch:" + view.status.term()
+                + "\r\ncluster_my_epoch:" + view.status.term()
+                + "\r\n";
+        return reply -> reply.verbatim(text);
+    }
+
+    private static String nodes(TopologyView view) {
+        StringBuilder lines = new StringBuilder();
+        for (TopologyNode node : view.nodes) {
+            boolean leads = node.equals(view.master);
+            lines.append(node.id()).append(' ').append(node.host()).append(':').append(node.port());
+            lines.append('@').append(node.port()).append(' ').append(node.isSelf() ? "myself," : "");
+            lines.append(leads ? "master" : "slave")
+                    .append(node.isSilent() ? ",fail?" : "")
+                    .append(' ');
+            lines.append(leads || view.master == null ? "-" : view.master.id());
+            lines.append(" 0 0 ").append(view.status.term());
+            lines.append(node.isSilent() ? " disconnected" : " connected");
+            lines.append(leads ? " 0-" + (HashSlot.COUNT - 1) : "").append('\n');
+        }
+        return lines.toString();
+    }
+
+    private static void slots(TopologyView view, Reply reply) {
+        TopologyNode master = view.master;
+        if (master == null) {
+            reply.array(0);
+            return;
+        }
+        List<TopologyNode> replicas = view.replicas();
+        reply.array(1);
+        reply.array(3 + replicas.size());
+        reply.integer(0);
+        reply.integer(HashSlot.COUNT - 1);
+        address(master, reply);
+        replicas.forEach(replica -> address(replica, reply));
+    }
+
+    private static void address(TopologyNode node, Reply reply) {
+        reply.array(4);
+        reply.text(node.host());
+        reply.integer(node.port());
+        reply.text(node.id());
+        reply.map(0);
+    }
+
+    private static void shards(TopologyView view, Reply reply) {
+        reply.array(1);
+        reply.map(2);
+        reply.text("slots");
+        reply.array(view.master == null ? 0 : 2);
+        if (view.master != null) {
+            reply.integer(0);
+            reply.integer(HashSlot.COUNT - 1);
+        }
+        reply.text("nodes");
+        reply.array(view.nodes.size());
+        for (TopologyNode node : view.nodes) {
+            reply.map(7);
+            field("id", node.id(), reply);
+            reply.text("port");
+            reply.integer(node.port());
+            field("ip", node.host(), reply);
+            field("endpoint", node.host(), reply);
+            field("role", node.equals(view.master) ? "master" : "replica", reply);
+            reply.text("replication-offset");
+            reply.integer(node.applied());
+            field("health", node.isSilent() ? "fail" : "online", reply);
+        }
+    }
+
+    static void field(String name, String value, Reply reply) {
+        reply.text(name);
+        reply.text(value);
+    }
+
+    private static void role(TopologyView view, Reply reply) {
+        if (view.leads()) {
+            List<TopologyNode> replicas = view.replicas();
+            reply.array(3);
+            reply.text("master");
+            reply.integer(view.status.appliedIndex());
+            reply.array(replicas.size());
+            for (TopologyNode replica : replicas) {
+                reply.array(3);
+                reply.text(replica.host());
+                reply.text(Integer.toString(replica.port()));
+                reply.text(Long.toString(replica.applied()));
+            }
+            return;
+        }
+        TopologyNode master = view.master;
+        reply.array(5);
+        reply.text("slave");
+        reply.text(master == null ? "" : master.host());
+        reply.integer(master == null ? 0 : master.port());
+        reply.text(view.hasLeader() ? "connected" : "connect");
+        reply.integer(view.status.appliedIndex());
+    }
+
+    /**
+     * Counts the keys in a hash slot. The node knows no keys itself, so it scans all keys of the state machine in
+     * batches.
+     */
+    private void countKeysInSlot(ClientHandler asking, Command command) {
+        long slot = command.integer(1);
+        if (slot < 0 || slot >= HashSlot.COUNT) {
+            throw new CommandException("ERR Invalid slot");
+        }
+        asking.answerLater(() -> new SlotKeyCounter(clients.get(), (int) slot).start(), command);
+    }
+}

@@ -1,0 +1,76 @@
+package dev.huck.raft.core.server.command;
+
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.core.server.machine.HashSlot;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/**
+ * Counts the keys of a hash slot with the state machine's {@code SCAN} command, so that other commands can run between
+ * the batches.
+ */
+final class SlotKeyCounter {
+    private static final String SCAN_COUNT = "1000";
+
+    private final Client client;
+    private final int slot;
+    /** The keys found so far; a set, because a scan may return a key more than once. */
+    private final Set<ByteBuffer> found = new HashSet<>();
+
+    private final CompletableFuture<Consumer<Reply>> done = new CompletableFuture<>();
+
+    SlotKeyCounter(Client client, int slot) {
+        this.client = client;
+        this.slot = slot;
+    }
+
+    CompletionStage<Consumer<Reply>> start() {
+        scan("0");
+        return done;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback completes the result
+    private void scan(String cursor) {
+        client.send(Consistency.LOW, Command.of("SCAN", cursor, "COUNT", SCAN_COUNT))
+                .whenComplete((result, failure) -> {
+                    if (failure == null
+                            && result instanceof Result.Array page
+                            && page.elements().size() == 2
+                            && page.elements().get(1) instanceof Result.Array keys) {
+                        add(keys.elements());
+                        String next = page.elements().get(0).asString();
+                        if (!next.equals("0")) {
+                            scan(next);
+                            return;
+                        }
+                        end(reply -> reply.integer(found.size()));
+                    } else if (result instanceof Result.Error error) {
+                        end(reply -> reply.error(error.message()));
+                    } else {
+                        end(reply -> reply.error("ERR this program's SCAN does not list keys as Redis does"));
+                    }
+                });
+    }
+
+    private void add(List<Result> keys) {
+        for (Result key : keys) {
+            if (key instanceof Result.Bulk bulk && HashSlot.of(bulk.bytes()) == slot) {
+                found.add(ByteBuffer.wrap(bulk.bytes()));
+            }
+        }
+    }
+
+    private void end(Consumer<Reply> answer) {
+        client.close();
+        done.complete(answer);
+    }
+}

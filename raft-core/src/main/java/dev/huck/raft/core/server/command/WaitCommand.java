@@ -1,0 +1,86 @@
+package dev.huck.raft.core.server.command;
+
+import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandRegistry;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.server.command.RedisTopology.TopologyNode;
+import dev.huck.raft.core.server.command.RedisTopology.TopologyView;
+import dev.huck.raft.core.server.connection.ClientHandler;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Redis's {@code WAIT} command. A write is answered only once a majority has it, so {@code WAIT} blocks only if the
+ * client asks for more replicas than that; the leader then counts the members that have applied the write.
+ */
+final class WaitCommand {
+    private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private final RedisTopology topology;
+    private final Environment environment;
+
+    WaitCommand(RedisTopology topology, Environment environment) {
+        this.topology = topology;
+        this.environment = environment;
+    }
+
+    void declare(CommandRegistry.Builder<BuiltInCommandHandler> table) {
+        table.add(
+                CommandSpec.of("wait", Arity.arity(2), "noscript")
+                        .help(
+                                "Returns how many other nodes have this connection's writes: at least all but one of a majority.",
+                                "numreplicas",
+                                "timeout"),
+                this::submit);
+    }
+
+    private void submit(ClientHandler client, Command command) {
+        long wanted = command.integer(0);
+        long millis;
+        try {
+            millis = command.integer(1);
+        } catch (CommandException e) {
+            throw new CommandException("ERR timeout is not an integer or out of range");
+        }
+        if (millis < 0) {
+            throw new CommandException("ERR timeout is negative");
+        }
+        client.answerLater(
+                () -> {
+                    CompletableFuture<Consumer<Reply>> answer = new CompletableFuture<>();
+                    long timeoutNanos = millis == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(millis);
+                    poll(client, wanted, environment.nanoTime(), timeoutNanos, answer);
+                    return answer;
+                },
+                command);
+    }
+
+    private void poll(
+            ClientHandler client,
+            long wanted,
+            long since,
+            long timeoutNanos,
+            CompletableFuture<Consumer<Reply>> answer) {
+        long replicas = countReplicas(topology.view(), client.highestIndexWritten());
+        if (replicas >= wanted || environment.nanoTime() - since >= timeoutNanos || client.isDisconnected()) {
+            answer.complete(reply -> reply.integer(replicas));
+        } else {
+            client.runner().schedule(POLL_INTERVAL_NANOS, () -> poll(client, wanted, since, timeoutNanos, answer));
+        }
+    }
+
+    private static long countReplicas(TopologyView look, long index) {
+        long voters = look.status.members().stream().filter(MemberInfo::voter).count();
+        long applied = look.nodes.stream()
+                .filter(place -> !place.isSelf() && place.applied() >= Math.max(1, index))
+                .map(TopologyNode::id)
+                .count();
+        return Math.max(voters / 2, applied);
+    }
+}

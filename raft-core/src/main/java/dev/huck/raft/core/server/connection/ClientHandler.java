@@ -1,0 +1,581 @@
+package dev.huck.raft.core.server.connection;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.api.spi.Session;
+import dev.huck.raft.core.engine.ConnectionMemoryView;
+import dev.huck.raft.core.engine.ForwardedClient;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.engine.reply.ApplicationErrors;
+import dev.huck.raft.core.engine.reply.MonitorLineFormatter;
+import dev.huck.raft.core.model.entry.CommandOrigin;
+import dev.huck.raft.core.model.entry.SessionTag;
+import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
+import dev.huck.raft.core.server.acl.ConnectionPrincipal;
+import dev.huck.raft.core.server.acl.Latin1Strings;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.machine.CommandPosition;
+import dev.huck.raft.core.server.machine.InternalCommands;
+import dev.huck.raft.core.server.pubsub.ClientSubscriptions;
+import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles the commands of one client: checks the client's permission for each command, and passes the command to a
+ * built-in handler or to the {@link CommandRouter}. Connection's thread only, unless stated otherwise.
+ */
+public final class ClientHandler
+        implements Session, ForwardedClient, ConnectionMemoryView, ConnectionRegistry.RegisteredClient {
+    private final ClientConnection connection;
+    private final ClientContext context;
+    private final Replicator replicator;
+    private final StateMachineRunner runner;
+    private final ConnectionBackpressure backpressure;
+    private final ReplyQueue replies;
+    private final ConnectionCaller caller;
+    private final boolean isCounted;
+    private final CommandPipeline pipeline;
+    private final CommandRouter router;
+
+    /** The subscriptions of this connection; null until its first subscription. State machine thread only. */
+    private @Nullable ClientSubscriptions subscriptions;
+
+    private int taken;
+    /** Whether the client has sent a subscription or {@code MONITOR} command since its last reset. */
+    private boolean listens;
+    /** The number of subscription commands that are queued but have not run yet. Thread-safe. */
+    private final AtomicInteger pendingSubscriptionChanges = new AtomicInteger();
+
+    public ClientHandler(ClientConnection connection, ClientContext context, StateMachineRunner runner) {
+        this(
+                connection,
+                context,
+                runner,
+                0,
+                true,
+                new ConnectionPrincipal(context.authenticator(), connection.remote(), connection::description));
+        context.connections().register(this);
+    }
+
+    /**
+     * Creates a handler for the commands that a follower forwards for one of its clients.
+     *
+     * @param term the only term in which the client's commands may be executed on this node
+     */
+    static ClientHandler ofRemote(
+            ClientConnection connection, ClientContext context, StateMachineRunner runner, long term) {
+        return new ClientHandler(connection, context, runner, term, false, null);
+    }
+
+    /**
+     * Creates a handler for any kind of client.
+     *
+     * @param principal the client's login state; null to grant all permissions
+     */
+    ClientHandler(
+            ClientConnection connection,
+            ClientContext context,
+            StateMachineRunner runner,
+            long term,
+            boolean isCounted,
+            @Nullable ConnectionPrincipal principal) {
+        this.connection = connection;
+        this.context = context;
+        this.replicator = context.replicator();
+        this.runner = runner;
+        this.backpressure = new ConnectionBackpressure(connection, context.budget());
+        this.replies = new ReplyQueue(
+                connection, backpressure, context.counters().numbers.incrementAndGet(), term);
+        this.pipeline = new CommandPipeline(
+                connection, replicator, runner, backpressure, replies, context.metrics(), context.clock());
+        this.caller = new ConnectionCaller(connection, replies, runner, context, principal);
+        this.router = new CommandRouter(connection, context, runner, replies, pipeline, caller);
+        this.isCounted = isCounted;
+        if (isCounted) {
+            replies.waitForLeaders();
+            context.counters().connected.incrementAndGet();
+            context.counters().connections.increment();
+        }
+    }
+
+    @Override
+    public void submit(Command command) {
+        submit(command, ReadOptions.DEFAULT);
+    }
+
+    /**
+     * Submits a command with its own read options.
+     *
+     * @param options the read options; unset options are taken from the connection's defaults
+     */
+    @Override
+    public void submit(Command command, ReadOptions options) {
+        if (pipeline.isClosed()) {
+            return;
+        }
+        taken++;
+        CommandLookup lookup = context.commands().lookUp(command);
+        String refusal = refusal(command, lookup);
+        if (refusal != null) {
+            refuse(command, lookup, refusal);
+            return;
+        }
+        // MONITOR does not show admin commands, because they may contain passwords.
+        if (context.pubSub().isMonitored() && replies.term == 0 && isCounted && !lookup.hasFlag("admin")) {
+            context.pubSub()
+                    .sendToMonitors(MonitorLineFormatter.of(
+                            command,
+                            database(),
+                            connection.remote(),
+                            context.wallClock().getAsLong()));
+        }
+        if (mayBeSubscribedInResp2()
+                && isSubscribed()
+                && pendingSubscriptionChanges.get() == 0
+                && !lookup.hasFlag("while_subscribed")) {
+            error("ERR Can't execute '" + command.name() + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT /"
+                    + " RESET are allowed in this context");
+        } else if (!lookup.isFound() || !submitToNode(command, lookup, options)) {
+            router.route(command, options);
+        }
+    }
+
+    /**
+     * Handles a command of the node or its transport. The state machine gets the command instead if it queues the command in this
+     * connection's transaction.
+     *
+     * @return false if the command was not handled
+     */
+    private boolean submitToNode(Command command, CommandLookup lookup, ReadOptions options) {
+        try {
+            if (caller.attachment() != null && isQueuedByMachine(command, lookup)) {
+                router.route(command, options);
+                return true;
+            }
+        } catch (CommandException e) {
+            error(ApplicationErrors.message(e));
+            return true;
+        }
+        return lookup.isBuiltIn() && context.commands().submit(this, command);
+    }
+
+    /** Whether the state machine would queue the command in this connection's transaction, or reject it there. */
+    @Override
+    public boolean collects(Command command) {
+        return caller.attachment() != null
+                && collects(command, context.commands().lookUp(command));
+    }
+
+    private boolean collects(Command command, CommandLookup lookup) {
+        try {
+            return caller.attachment() != null && isQueuedByMachine(command, lookup);
+        } catch (CommandException e) {
+            return true;
+        }
+    }
+
+    private boolean isQueuedByMachine(Command command, CommandLookup lookup) {
+        return !lookup.hasFlag("never_queued") && context.machine().takes(caller, command);
+    }
+
+    @Override
+    public boolean select(int database) {
+        boolean exists = database >= 0 && database < context.machine().databases();
+        if (exists) {
+            caller.select(database);
+        }
+        return exists;
+    }
+
+    @Override
+    public int database() {
+        return caller.selectedDatabase();
+    }
+
+    private void refuse(Command command, CommandLookup lookup, String refusal) {
+        context.machine().refused(caller);
+        if (!lookup.isFound()) {
+            boolean isDeclared = context.machine().commands().contains(command.name());
+            if (!isDeclared && isLoggedIn() && !router.isRecognized(command)) {
+                error(ApplicationErrors.message(CommandException.unknown(command)));
+                return;
+            }
+        }
+        error(refusal);
+    }
+
+    @Override
+    public @Nullable String refusal(Command command) {
+        return refusal(command, context.commands().lookUp(command));
+    }
+
+    private @Nullable String refusal(Command command, CommandLookup lookup) {
+        return caller.refusal(command, lookup, () -> collects(command, lookup));
+    }
+
+    @Override
+    public boolean isLoggedIn() {
+        return caller.isLoggedIn();
+    }
+
+    @Override
+    public String user() {
+        return caller.user();
+    }
+
+    @Override
+    public @Nullable String login(@Nullable String user, byte[] password) {
+        ConnectionPrincipal principal = caller.principal();
+        if (principal == null) {
+            return null;
+        }
+        String error = principal.login(user == null ? null : Latin1Strings.of(user), password, "AUTH");
+        long delay = principal.takeDelay();
+        if (delay > 0) {
+            pipeline.pause(delay);
+        }
+        return error;
+    }
+
+    @Override
+    public void recheckPermissions() {
+        ConnectionPrincipal principal = caller.principal();
+        if (principal != null
+                && (principal.isUserDeleted() || (subscriptions != null && !subscriptions.isPermittedFor(principal)))) {
+            replies.abort();
+        }
+    }
+
+    /**
+     * Whether the client uses RESP2 and may be subscribed, so that it can't tell replies from pub/sub messages.
+     * {@link #isSubscribed} gives the exact answer once the earlier commands have run.
+     */
+    public boolean mayBeSubscribedInResp2() {
+        return listens && connection.protocol() < 3;
+    }
+
+    /** Whether the client has any subscription. Thread-safe. */
+    public boolean isSubscribed() {
+        return replies.subscribes();
+    }
+
+    /**
+     * Routes the command through the state machine only if the state machine does not declare it, because the state
+     * machine may mistake the probe for a real command.
+     */
+    @Override
+    public boolean knows(Command command) {
+        return context.commands().lookUp(command).isBuiltIn()
+                || context.machine().commands().contains(command.name())
+                || router.isRecognized(command);
+    }
+
+    @Override
+    public boolean writes(Command command) {
+        CommandLookup lookup = context.commands().lookUp(command);
+        CommandSpec spec = lookup.spec();
+        if (!lookup.isFound()) {
+            spec = context.machine().commands().spec(command);
+        }
+        if (spec == null) {
+            return context.machine().commands().specs().isEmpty();
+        }
+        return spec.flags().contains("write") || spec.flags().contains("may_replicate");
+    }
+
+    @Override
+    public boolean servesWhileFull(Command command) {
+        return context.commands().servesWhileFull(command);
+    }
+
+    @Override
+    public boolean isBusy() {
+        return heldBytes() > 0;
+    }
+
+    @Override
+    public boolean listens() {
+        return listens;
+    }
+
+    /** Counts an error reply by its code. Thread-safe. */
+    @Override
+    public void sentError(String code) {
+        context.counters().errors.add(code);
+    }
+
+    @Override
+    public void reset() {
+        setReadOptions(ReadOptions.DEFAULT);
+        caller.reset();
+        if (listens) {
+            listens = false;
+            pipeline.enqueueMandatory(
+                    QueuedOperation.local(replies, sink -> subscriptions().unsubscribeAll()));
+        }
+    }
+
+    /**
+     * Submits a session command, which wraps a state machine command for exactly-once execution.
+     *
+     * @param command a command with a valid session tag
+     * @throws CommandException if the wrapped command is a built-in command
+     */
+    public void submitInSession(Command command) {
+        Command carried = SessionTag.carried(command);
+        if (context.commands().lookUp(carried).isBuiltIn()) {
+            throw new CommandException(
+                    "ERR this command is answered by the node itself: send it outside of the session");
+        }
+        router.routeInSession(carried, command);
+    }
+
+    @Override
+    public void submitRouted(Command command, @Nullable CommandOrigin origin, long rank) {
+        if (!pipeline.isClosed()) {
+            taken++;
+            router.writeRouted(command, origin, rank);
+        }
+    }
+
+    /** Submits an internal command that is written to the log. */
+    public void write(Command command) {
+        router.write(command);
+    }
+
+    /** Returns the memory of this connection's commands and buffered replies, in bytes. Thread-safe. */
+    @Override
+    public long heldBytes() {
+        return backpressure.reservedBytes();
+    }
+
+    @Override
+    public long recomputeHeldBytes() {
+        return pipeline.recomputeHeldBytes();
+    }
+
+    @Override
+    public void reply(Consumer<ReplySink> respond) {
+        pipeline.reply(respond);
+    }
+
+    /** Queues a reply that any thread may write, after the replies to earlier commands. */
+    public void answer(Consumer<? super Reply> respond, Command command) {
+        pipeline.answer(respond, command);
+    }
+
+    /** Queues a reply that the state machine thread writes, after the replies to earlier commands. */
+    public void answerOnMachineThread(Consumer<? super Reply> respond, Command command) {
+        pipeline.enqueue(QueuedOperation.local(replies, sink -> replies.guard().run(sink, respond, command)), command);
+    }
+
+    /**
+     * Queues a command that changes the connection's subscriptions. The task makes the change and writes one or more
+     * replies.
+     */
+    public void changeSubscriptions(BiConsumer<ClientSubscriptions, ReplySink> task, Command command) {
+        if (connection instanceof SingleReplyConnection) {
+            error("ERR '" + command.name() + "' needs a connection to the node's port");
+            return;
+        }
+        listens = true;
+        pendingSubscriptionChanges.incrementAndGet();
+        boolean taken = pipeline.enqueue(
+                QueuedOperation.local(replies, sink -> {
+                    task.accept(subscriptions(), sink);
+                    pendingSubscriptionChanges.decrementAndGet();
+                }),
+                command);
+        if (!taken) {
+            pendingSubscriptionChanges.decrementAndGet();
+        }
+    }
+
+    /** Returns the subscriptions of this connection. State machine thread only. */
+    private ClientSubscriptions subscriptions() {
+        if (subscriptions == null) {
+            subscriptions = new ClientSubscriptions(
+                    replies, runner::push, context.pubSub().subscriptions(), context.budget());
+        }
+        return subscriptions;
+    }
+
+    /** Ends all subscriptions of this connection. State machine thread only. */
+    private void unsubscribe() {
+        if (subscriptions != null) {
+            subscriptions.unsubscribeAll();
+        }
+    }
+
+    /** Marks a connection that accepts exactly one reply per command and no pushed messages. */
+    interface SingleReplyConnection {}
+
+    /** Starts asynchronous work once all earlier commands are answered, and replies when the work has completed. */
+    public void answerLater(Supplier<CompletionStage<Consumer<Reply>>> starter, Command command) {
+        pipeline.enqueue(QueuedOperation.deferred(replies, starter), command);
+    }
+
+    /** Closes the connection without a reply and runs a task, once all earlier commands are answered. */
+    public void closeThenRun(Runnable task, Command command) {
+        answerLater(
+                () -> {
+                    replies.flushReplies();
+                    replies.abort();
+                    task.run();
+                    return new CompletableFuture<>();
+                },
+                command);
+    }
+
+    /** Queues an error reply, after the replies to earlier commands. */
+    public void error(String message) {
+        pipeline.error(message);
+    }
+
+    /** Sets the default read options for the connection's following commands. */
+    public void setReadOptions(ReadOptions options) {
+        router.setReadOptions(options);
+    }
+
+    /** Whether the client has disconnected. Thread-safe. */
+    public boolean isDisconnected() {
+        return replies.isClosed();
+    }
+
+    /** Whether the client has no command in progress. Connection's thread only. */
+    @Override
+    public boolean isIdle() {
+        return pipeline.isIdle();
+    }
+
+    /**
+     * Submits the command that a preparation has produced; this handler exists only for that command. The command goes
+     * straight to the state machine, because the client's permissions for built-in commands were not checked.
+     *
+     * @param database the database that the original client had selected
+     * @param depth the number of earlier preparations that led to this preparation
+     */
+    void submitPrepared(Command command, ReadOptions options, int database, int depth) {
+        caller.select(database);
+        replies.preparationDepth = depth + 1;
+        router.route(command, options);
+    }
+
+    @Override
+    public long highestIndexShown() {
+        return replies.publishedIndex();
+    }
+
+    @Override
+    public void flush() {
+        context.counters().commands.add(taken);
+        taken = 0;
+        pipeline.flush();
+    }
+
+    /**
+     * Cancels the client's blocked command, so that it does not pop elements that are pushed after the client has left.
+     * The connection's thread submits the cancellation, because the state machine thread would submit it later than
+     * other clients' pushes.
+     */
+    private void cancelBlockedCommand() {
+        CommandPosition waiting = replies.blockedCommand;
+        if (waiting != null && !waiting.equals(replies.blockedWhenClientLeft)) {
+            replies.blockedWhenClientLeft = waiting;
+            runner.cancel(waiting);
+        }
+        QueuedOperation forwarded = replies.blockedAtLeader;
+        if (forwarded != null) {
+            replicator.onClientLeft(forwarded);
+        }
+    }
+
+    /** Whether the client's oldest command is blocked. Thread-safe. */
+    @Override
+    public boolean isBlocked() {
+        return replies.blockedCommand != null || replies.blockedAtLeader != null;
+    }
+
+    @Override
+    public void unblock(Session other, boolean withError) {
+        if (pipeline.isClosed()) {
+            return;
+        }
+        CommandPosition waiting =
+                other instanceof ClientHandler client ? client.replies.blockedCommandAnywhere() : null;
+        if (waiting == null) {
+            reply(sink -> sink.integer(0));
+        } else {
+            write(InternalCommands.unblock(waiting, withError));
+        }
+    }
+
+    @Override
+    public void writable() {
+        if (!backpressure.isIdle()) {
+            runner.wake(replies);
+        }
+    }
+
+    @Override
+    public void inputEnded() {
+        replies.endInput();
+        cancelBlockedCommand();
+        runner.wake(replies); // A command of this client may be blocked already.
+    }
+
+    @Override
+    public void closed() {
+        if (!replies.isClosed()) {
+            pipeline.close();
+            caller.attach(null);
+            cancelBlockedCommand();
+            context.connections().unregister(this);
+            runner.execute(this::unsubscribe);
+            if (isCounted) {
+                context.counters().connected.decrementAndGet();
+            }
+            runner.wake(replies);
+        }
+    }
+
+    /** Returns the part of the connection that belongs to the state machine thread. */
+    public ReplyQueue replies() {
+        return replies;
+    }
+
+    /**
+     * Returns the highest log index that a reply has reflected, including replies that are not flushed yet. State
+     * machine thread only.
+     */
+    public long highestIndexWritten() {
+        return replies.highestIndexShown;
+    }
+
+    /** Returns the objects that all connections of the node share. */
+    public ClientContext context() {
+        return context;
+    }
+
+    /** Returns the runner of the state machine thread. */
+    public StateMachineRunner runner() {
+        return runner;
+    }
+
+    @Override
+    public String toString() {
+        return connection.remote();
+    }
+}

@@ -1,0 +1,253 @@
+package dev.huck.raft.core.server.connection;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.platform.jvm.ConnectionBackpressure;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a connection's commands in order and within the memory budget, and passes them on in batches. Connection's
+ * thread only; {@link ReplyQueue} is the counterpart on the state machine thread.
+ *
+ * <p>{@link ConnectionBackpressure#isIdle} decides which thread may write replies. While no command is in progress, the connection's
+ * thread may write, and answers at once any command that needs no other thread; otherwise the state machine thread
+ * writes. Operations become visible to the state machine thread at the end of a batch, after the connection's thread
+ * has flushed its own replies. They count as finished after the state machine thread has flushed. So the two threads
+ * never write at the same time.
+ */
+final class CommandPipeline {
+    private static final Logger LOG = LoggerFactory.getLogger(CommandPipeline.class);
+    /** Error messages up to this length are covered by an operation's fixed memory overhead. */
+    private static final int MAX_UNCHARGED_ERROR_LENGTH = 100;
+
+    private static final String BUSY =
+            "BUSY too many commands are in progress on this node (--memory-budget); nothing was done, try again";
+
+    private final ClientConnection connection;
+    private final NodeMetrics metrics;
+    private final Replicator replicator;
+    private final StateMachineRunner runner;
+    private final ConnectionBackpressure backpressure;
+    private final ReplyQueue replies;
+    private final OperationBatch batch;
+    /** The operations of the current batch that need the log or the leader. */
+    private List<QueuedOperation> forReplicator = new ArrayList<>();
+
+    private boolean hasUnflushedReplies;
+    /** Whether the current batch has a command that holds back later commands. */
+    private boolean batchHoldsBack;
+
+    private boolean dropped;
+
+    CommandPipeline(
+            ClientConnection connection,
+            Replicator replicator,
+            StateMachineRunner runner,
+            ConnectionBackpressure backpressure,
+            ReplyQueue replies,
+            NodeMetrics metrics,
+            LongSupplier clock) {
+        this.connection = connection;
+        this.metrics = metrics;
+        this.replicator = replicator;
+        this.runner = runner;
+        this.backpressure = backpressure;
+        this.replies = replies;
+        this.batch = new OperationBatch(backpressure, clock);
+    }
+
+    /** Whether the connection accepts no more commands. */
+    boolean isClosed() {
+        return replies.isClosed() || dropped;
+    }
+
+    /** Adds a command that has to be prepared first. Later commands wait until it is answered. */
+    void enqueuePrepared(QueuedOperation operation, Command command) {
+        holdBack(operation, true);
+        if (enqueue(operation, command) && operation.holdsBackLater) {
+            forReplicator.add(operation);
+        }
+    }
+
+    /** Queues an error reply, after the replies to earlier commands. */
+    void error(String message) {
+        error(message, sink -> sink.error(message));
+    }
+
+    /**
+     * Makes later commands of the connection wait until this operation is answered. The leader does not do so for
+     * forwarded commands, because the follower already does.
+     */
+    void holdBack(QueuedOperation operation, boolean isNeeded) {
+        operation.holdsBackLater = isNeeded && replies.term == 0;
+        batchHoldsBack |= operation.holdsBackLater;
+    }
+
+    /**
+     * Adds an operation that needs the replicator. An operation that would fail anyway is rejected early, before it
+     * takes memory.
+     */
+    void enqueueForReplicator(QueuedOperation operation, Command command) {
+        String refusal = runner.outOfServiceError();
+        if (refusal == null && operation.isWrite()) {
+            refusal = runner.rejectionFor(command);
+        }
+        if (refusal != null) {
+            error(refusal);
+        } else if (enqueue(operation, command)) {
+            forReplicator.add(operation);
+        }
+    }
+
+    /** Adds an operation to the batch, or queues a BUSY reply if the budget has no memory for the command. */
+    boolean enqueue(QueuedOperation operation, Command command) {
+        if (batch.add(operation, command)) {
+            return true;
+        }
+        metrics.add("rejected_over_budget", 1);
+        error(BUSY);
+        return false;
+    }
+
+    /**
+     * Adds a small operation that must not be rejected. If even that little memory is unavailable, the connection is
+     * closed, and the client gets only the earlier replies.
+     */
+    void enqueueMandatory(QueuedOperation operation) {
+        if (!batch.addMandatory(operation)) {
+            LOG.warn("closing {}: the pending commands of this node's clients use too much memory", replies);
+            dropped = true;
+            replies.abort();
+        }
+    }
+
+    /** Queues a reply that is written directly to the sink, after the replies to earlier commands. */
+    void reply(Consumer<ReplySink> respond) {
+        if (isClosed()) {
+            return;
+        }
+        if (isIdle()) {
+            answerNow(respond);
+        } else {
+            enqueueMandatory(QueuedOperation.local(replies, respond));
+        }
+    }
+
+    /** Stops reading from the connection and answering its commands for the given time. */
+    void pause(long nanos) {
+        backpressure.suspendReading();
+        enqueueMandatory(
+                QueuedOperation.deferred(replies, () -> runner.delay(nanos).thenApply(done -> {
+                    backpressure.resumeReading();
+                    return reply -> {};
+                })));
+    }
+
+    /** Whether no command is in progress, so that the connection's thread may reply at once. */
+    boolean isIdle() {
+        return batch.isEmpty() && backpressure.isIdle();
+    }
+
+    private void answerNow(Consumer<ReplySink> respond) {
+        ReplySink sink = connection.replies();
+        hasUnflushedReplies = true;
+        replies.write(sink, respond);
+        if (sink.mark() > ReplyQueue.FLUSH_THRESHOLD_BYTES) {
+            hasUnflushedReplies = false;
+            replies.flush();
+        }
+    }
+
+    /** Queues a reply that any thread may write, after the replies to earlier commands. */
+    void answer(Consumer<? super Reply> respond, Command command) {
+        Consumer<ReplySink> write = sink -> replies.guard().run(sink, respond, command);
+        if (isIdle()) {
+            answerNow(write);
+        } else {
+            enqueue(QueuedOperation.local(replies, write), command);
+        }
+    }
+
+    void error(String message, Consumer<ReplySink> write) {
+        if (isClosed()) {
+            return;
+        }
+        if (isIdle()) {
+            answerNow(write);
+            return;
+        }
+        // A long error message may quote anything that the client has sent, so it counts against the budget.
+        long length = message.length() <= MAX_UNCHARGED_ERROR_LENGTH ? 0 : 2L * message.length();
+        boolean kept = backpressure.hasMemoryFor(length);
+        QueuedOperation error = QueuedOperation.local(replies, kept ? write : sink -> sink.error(BUSY));
+        error.cost += kept ? length : 0;
+        enqueueMandatory(error);
+    }
+
+    private void publish() {
+        QueuedOperation from = batch.moveTo(replies.queue);
+        if (from == null) {
+            return;
+        }
+        List<QueuedOperation> toReplicator = forReplicator;
+        if (!from.isForReplicator()) {
+            // All earlier operations may be answered already, and then no other event would trigger this operation.
+            runner.wake(replies);
+        }
+        if (!toReplicator.isEmpty()) {
+            forReplicator = new ArrayList<>();
+            int order = replies.returned();
+            boolean held = batchHoldsBack || replies.hasUndispatched();
+            batchHoldsBack = false;
+            if (replies.term == 0 && (held || replies.isForwardedBy(replicator) || mustWaitForLeader())) {
+                replies.addUndispatched(toReplicator.size());
+                runner.dispatch(replies, toReplicator);
+            } else {
+                toReplicator.forEach(operation -> operation.requeuedBefore = order);
+                replicator.submit(toReplicator);
+            }
+        }
+        backpressure.pauseIfFull();
+    }
+
+    /**
+     * Whether new commands must queue for a leader, so that they do not overtake commands that already wait for a
+     * leader.
+     */
+    private boolean mustWaitForLeader() {
+        return replies.waitsForLeaders() && replicator.leaderWaitNanos() > 0;
+    }
+
+    /** Ends the batch: flushes the replies written by the connection's thread, and passes the other operations on. */
+    void flush() {
+        if (hasUnflushedReplies) {
+            hasUnflushedReplies = false;
+            replies.flush();
+        }
+        publish();
+    }
+
+    /** Marks the connection as closed. The client's last commands are still executed. */
+    void close() {
+        hasUnflushedReplies = false;
+        publish();
+        replies.close();
+    }
+
+    /** Recomputes the memory that the connection's operations hold, in bytes. */
+    long recomputeHeldBytes() {
+        return replies.recomputeHeldBytes() + batch.recomputeHeldBytes();
+    }
+}

@@ -1,0 +1,220 @@
+package dev.huck.raft.core.server.connection;
+
+import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.spi.ByteConnection;
+import dev.huck.raft.api.spi.ByteHandler;
+import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.core.engine.reply.ApplicationErrors;
+import dev.huck.raft.core.model.entry.CommandOrigin;
+import dev.huck.raft.core.server.acl.ConnectionPrincipal;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.machine.RecordingApplier;
+import dev.huck.raft.core.server.machine.WriteExecutor;
+import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the routing pass: asks the state machine whether a command is a write, a read, an immediate reply, a preparation
+ * or a switch to another protocol, and adds the matching operation to the connection's {@link CommandPipeline}. Connection's
+ * thread only.
+ */
+final class CommandRouter {
+    /** A longer staleness bound is reduced to this value. */
+    private static final Duration MAX_STALENESS = Duration.ofDays(3650);
+
+    private final ClientConnection connection;
+    private final ClientContext context;
+    private final StateMachineRunner runner;
+    private final ReplyQueue replies;
+    private final CommandPipeline pipeline;
+    private final ConnectionCaller caller;
+    private final RecordingApplier routing;
+    /** The connection's default read options, which any thread may set. */
+    private volatile ReadOptions defaultReadOptions = ReadOptions.DEFAULT;
+
+    CommandRouter(
+            ClientConnection connection,
+            ClientContext context,
+            StateMachineRunner runner,
+            ReplyQueue replies,
+            CommandPipeline pipeline,
+            ConnectionCaller caller) {
+        this.connection = connection;
+        this.context = context;
+        this.runner = runner;
+        this.replies = replies;
+        this.pipeline = pipeline;
+        this.caller = caller;
+        this.routing = new RecordingApplier(replies.term == 0 ? caller : Caller.NONE);
+    }
+
+    /** Sets the default options for reads that specify no options. */
+    void setReadOptions(ReadOptions options) {
+        defaultReadOptions = options;
+    }
+
+    /** Routes a state machine command. Unset read options are taken from the connection's defaults. */
+    void route(Command command, ReadOptions requested) {
+        route(command, command, requested);
+    }
+
+    /** Routes a state machine command that is wrapped in a session command. */
+    void routeInSession(Command carried, Command whole) {
+        route(carried, whole, ReadOptions.DEFAULT);
+    }
+
+    /** Queues an internal command as a write, without asking the state machine. */
+    void write(Command command) {
+        routing.reset();
+        pipeline.enqueueForReplicator(QueuedOperation.write(replies, command, routing), command);
+    }
+
+    /** Queues a command that a follower has already routed as a write. */
+    void writeRouted(Command command, @Nullable CommandOrigin origin, long rank) {
+        routing.reset();
+        QueuedOperation write = QueuedOperation.write(replies, command, routing);
+        write.responder = WriteExecutor.APPLY_TIME_RESPONDER;
+        write.origin = origin;
+        write.rank = rank;
+        pipeline.enqueueForReplicator(write, command);
+    }
+
+    /** Whether the state machine recognizes a command. */
+    boolean isRecognized(Command command) {
+        routing.reset();
+        try {
+            context.machine().command(routing, command);
+        } catch (CommandException e) {
+            return !ApplicationErrors.message(e).startsWith("ERR unknown command");
+        } catch (Throwable e) {
+            return true; // Submitting the command will report the failure.
+        }
+        return routing.call() != RecordingApplier.ApplierMethod.NONE;
+    }
+
+    /**
+     * Asks the state machine how to handle a command, and queues the operation. For a write, {@code whole} is the
+     * command that goes into the log.
+     */
+    private void route(Command command, Command whole, ReadOptions requested) {
+        routing.reset();
+        // Read the epoch before the instance, so that a replacement in between is noticed.
+        int epoch = context.current().epoch();
+        caller.beginRouting();
+        try {
+            context.machine().command(routing, command);
+        } catch (Throwable e) {
+            String message = ApplicationErrors.inRouting(command, e);
+            pipeline.error(message, sink -> sink.failure(message));
+            return;
+        }
+        switch (routing.call()) {
+            case WRITE -> {
+                QueuedOperation write = QueuedOperation.write(replies, whole, routing);
+                write.rank = routing.mayBlock() ? QueuedOperation.LAST_RANK : QueuedOperation.NO_RANK;
+                pipeline.holdBack(write, routing.mayBlock());
+                pipeline.enqueueForReplicator(write, whole);
+            }
+            case REPLACE, PREPARE -> routeReplacement(command, whole, requested);
+            case TAKE_OVER -> takeOver(command);
+            case READ -> read(command, requested, epoch);
+            case REPLY -> {
+                Consumer<Reply> respond = routing.reply();
+                pipeline.answer(respond == null ? Reply::nil : respond, command);
+            }
+            case NONE ->
+                pipeline.error(ApplicationErrors.inRouting(
+                        command, new IllegalStateException("the machine called none of its applier's methods")));
+        }
+    }
+
+    /** Handles a command that the state machine replaces with another command, directly or through a preparation. */
+    private void routeReplacement(Command command, Command whole, ReadOptions requested) {
+        if (whole != command) {
+            pipeline.error("ERR '" + command.name() + "' can't be used in a client session");
+            return;
+        }
+        Command other = routing.command();
+        Callable<Command> preparation = routing.preparation();
+        if (other != null) {
+            route(other, other, requested);
+        } else if (preparation != null) {
+            CommandPreparer.PreparedExecution execution = context.preparer()
+                    .newExecution(context, runner, replies, caller, preparation, withDefaults(requested));
+            QueuedOperation prepared = QueuedOperation.deferred(replies, execution::begin);
+            prepared.onClientLeft = execution::onClientLeft;
+            pipeline.enqueuePrepared(prepared, command);
+        }
+    }
+
+    /** Hands the connection over to another protocol, once all earlier commands are answered. */
+    private void takeOver(Command command) {
+        Function<ByteConnection, ByteHandler> opener = Objects.requireNonNull(routing.opener());
+        ConnectionPrincipal principal = caller.principalCopy();
+        String remote = connection.remote();
+        Supplier<Client> client = () -> new LocalClient(context, runner, remote, true, principal);
+        replies.backpressure.suspendReading();
+        QueuedOperation handOver = QueuedOperation.deferred(replies, () -> {
+            replies.flushReplies();
+            if (connection.takeOver(opener, client)) {
+                return new CompletableFuture<>();
+            }
+            replies.backpressure.resumeReading();
+            return CompletableFuture.completedFuture(
+                    reply -> reply.error("ERR '" + command.name() + "' needs a connection to the node's port"));
+        });
+        if (!pipeline.enqueue(handOver, command)) {
+            replies.backpressure.resumeReading();
+        }
+    }
+
+    /** Fills the unset read options with the connection's defaults. */
+    private ReadOptions withDefaults(ReadOptions requested) {
+        ReadOptions own = defaultReadOptions;
+        if (requested.equals(ReadOptions.DEFAULT)) {
+            return own;
+        }
+        return new ReadOptions(
+                requested.consistency() != null ? requested.consistency() : own.consistency(),
+                requested.maxStale() != null ? requested.maxStale() : own.maxStale(),
+                Math.max(requested.minIndex(), own.minIndex()));
+    }
+
+    private void read(Command command, ReadOptions requested, int epoch) {
+        ReadOptions options = withDefaults(requested);
+        Consistency level = routing.isLocalRead() ? Consistency.HIGH : options.consistency();
+        Duration maxStale = options.maxStale();
+        QueuedOperation read = QueuedOperation.read(
+                replies,
+                command,
+                level != null ? level : runner.defaultConsistency(),
+                maxStale == null ? -1 : nanos(maxStale),
+                options.minIndex(),
+                routing,
+                epoch);
+        read.dependsOnCaller = caller.wasInspected();
+        if (read.isForReplicator()) {
+            pipeline.enqueueForReplicator(read, command);
+        } else {
+            pipeline.enqueue(read, command);
+        }
+    }
+
+    private static long nanos(Duration bound) {
+        return bound.compareTo(MAX_STALENESS) < 0 ? bound.toNanos() : MAX_STALENESS.toNanos();
+    }
+}

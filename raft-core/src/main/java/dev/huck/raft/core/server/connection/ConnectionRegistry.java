@@ -1,0 +1,75 @@
+package dev.huck.raft.core.server.connection;
+
+import dev.huck.raft.api.Client;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * The registry of the clients that are connected to this node, for operations on all clients. Thread-safe, unless
+ * stated otherwise.
+ */
+public final class ConnectionRegistry {
+    private final Map<Client, RegisteredClient> inProcess = new ConcurrentHashMap<>();
+    /** The clients whose permissions depend on an ACL user. */
+    private final Set<RegisteredClient> aclClients = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean isClosing;
+
+    /** The view that the registry has of one client. */
+    interface RegisteredClient {
+        /** Whether the client's oldest command is blocked. Thread-safe. */
+        boolean isBlocked();
+
+        /** Disconnects the client if its user was deleted or has lost a subscribed channel. State machine thread only. */
+        void recheckPermissions();
+    }
+
+    void register(RegisteredClient client) {
+        aclClients.add(client);
+    }
+
+    void unregister(RegisteredClient client) {
+        aclClients.remove(client);
+    }
+
+    /** Registers an in-process client until the client or the node is closed. */
+    void registerInProcess(Client client, RegisteredClient handler) {
+        inProcess.put(client, handler);
+        if (isClosing) {
+            client.close();
+        }
+    }
+
+    void unregisterInProcess(Client client) {
+        inProcess.remove(client);
+    }
+
+    /** Returns the number of blocked clients. */
+    public long blockedCount() {
+        return Stream.concat(aclClients.stream(), inProcess.values().stream())
+                .distinct()
+                .filter(RegisteredClient::isBlocked)
+                .count();
+    }
+
+    /**
+     * Disconnects the clients that have lost their user or a subscribed channel by an ACL change. State machine thread
+     * only.
+     */
+    void recheckPermissions() {
+        aclClients.forEach(RegisteredClient::recheckPermissions);
+    }
+
+    /** Makes in-process clients that are registered from now on close at once. */
+    void refuseNew() {
+        isClosing = true;
+    }
+
+    /** Closes all in-process clients, so that no caller waits forever for a command that never finishes. */
+    void closeInProcess() {
+        List.copyOf(inProcess.keySet()).forEach(Client::close);
+    }
+}

@@ -1,0 +1,268 @@
+package dev.huck.raft.core.server.connection;
+
+import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.core.engine.reply.ApplicationErrors;
+import dev.huck.raft.core.engine.reply.ResultCollector;
+import dev.huck.raft.core.server.acl.ConnectionPrincipal;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.connection.ClientHandler.SingleReplyConnection;
+import dev.huck.raft.core.server.machine.InternalClient;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An in-process client: a connection that returns replies as values. A lock serializes the sending threads. Futures are
+ * completed outside the lock, because their callbacks may send further commands.
+ */
+public final class LocalClient implements InternalClient {
+    private static final Answer BUSY =
+            refusal("BUSY too many commands of this client are in progress; nothing was done, try again");
+    private static final Answer CLOSED = refusal("CLUSTERDOWN the client or its node is closed; nothing was done");
+    private static final Answer CLOSED_BEFORE_REPLY =
+            refusal("UNKNOWN the client was closed before the answer; the command may take effect");
+
+    private final ReentrantLock lock = new ReentrantLock();
+    /**
+     * The futures of the unanswered commands, in order. Guarded by its own monitor, because the state machine thread
+     * removes from it.
+     */
+    private final Queue<CompletableFuture<Answer>> pendingAnswers = new ArrayDeque<>();
+    /** The completions of replies that the sending thread has written. Guarded by the lock. */
+    private final List<Runnable> completions = new ArrayList<>();
+
+    private final String remote;
+    private final ClientHandler commands;
+    /** Whether this client acts for a remote client, which can log in. */
+    private final boolean isProxy;
+
+    private volatile boolean reading = true;
+    private volatile boolean closed;
+
+    public LocalClient(ClientContext context, StateMachineRunner runner) {
+        this(context, runner, "in-process", true, null);
+    }
+
+    /**
+     * Creates a client that acts for a remote client, with the permissions of that client's user.
+     *
+     * @param remote the remote client's address
+     */
+    public LocalClient(ClientContext context, StateMachineRunner runner, String remote) {
+        this(
+                context,
+                runner,
+                remote,
+                true,
+                new ConnectionPrincipal(context.authenticator(), remote, () -> "addr=" + remote));
+    }
+
+    LocalClient(
+            ClientContext context,
+            StateMachineRunner runner,
+            String remote,
+            boolean isCounted,
+            @Nullable ConnectionPrincipal principal) {
+        this.remote = remote;
+        this.isProxy = principal != null;
+        this.commands = new ClientHandler(new InProcessConnection(), context, runner, 0, isCounted, principal);
+        if (principal != null) {
+            context.connections().register(commands);
+        }
+        context.connections().registerInProcess(this, commands);
+    }
+
+    /** Creates a client for the node's internal commands, which is not counted in the client statistics. */
+    static LocalClient internal(ClientContext context, StateMachineRunner runner) {
+        return new LocalClient(context, runner, "engine", false, null);
+    }
+
+    /**
+     * Creates an internal client for writes that only this node can issue. Its writes are forwarded to the leader even
+     * if ordinary clients are redirected.
+     */
+    static LocalClient forwarding(ClientContext context, StateMachineRunner runner) {
+        LocalClient client = internal(context, runner);
+        client.commands.replies().alwaysForward();
+        return client;
+    }
+
+    /** Makes this client's commands wait for a limited time if no leader is known. */
+    void waitForLeaders() {
+        commands.replies().waitForLeaders();
+    }
+
+    /**
+     * Whether the given credentials permit a command.
+     *
+     * @param user the user's name; empty for {@code default}
+     * @param password the user's password; empty if no password was given
+     */
+    public boolean isPermitted(String user, String password, Command command) {
+        boolean isAnonymous = user.isEmpty() && password.isEmpty();
+        byte[] secret = password.getBytes(StandardCharsets.UTF_8);
+        return (isAnonymous || commands.login(user.isEmpty() ? null : user, secret) == null)
+                && commands.refusal(command) == null;
+    }
+
+    @Override
+    public CompletionStage<Result> send(Command command) {
+        return send(ReadOptions.DEFAULT, command);
+    }
+
+    @Override
+    public CompletionStage<Result> send(ReadOptions options, Command command) {
+        return ask(options, command).thenApply(Answer::result);
+    }
+
+    private static Answer refusal(String message) {
+        return Answer.of(new Result.Error(message));
+    }
+
+    @Override
+    public boolean isClosed() {
+        return closed;
+    }
+
+    @Override
+    public long lastIndex() {
+        return commands.highestIndexShown();
+    }
+
+    @Override
+    public CompletionStage<Answer> ask(Command command) {
+        return ask(ReadOptions.DEFAULT, command);
+    }
+
+    private CompletionStage<Answer> ask(ReadOptions options, Command command) {
+        return submit(() -> {
+            if (isProxy && command.name().equals("auth")) {
+                login(command);
+            } else if (isProxy && command.name().equals("reset")) {
+                commands.reset();
+                commands.reply(sink -> sink.simple("RESET"));
+            } else {
+                commands.submit(command, options);
+            }
+        });
+    }
+
+    /** Handles {@code AUTH}, which the transport would handle for a network client. */
+    private void login(Command command) {
+        int last = command.count() - 1;
+        String error = last < 0 || last > 1
+                ? ApplicationErrors.message(CommandException.wrongNumberOfArguments(command))
+                : commands.login(last == 0 ? null : command.string(0), command.bytes(last));
+        commands.reply(sink -> {
+            if (error == null) {
+                sink.ok();
+            } else {
+                sink.error(error);
+            }
+        });
+    }
+
+    @Override
+    public CompletionStage<Answer> write(Command command) {
+        return submit(() -> commands.write(command));
+    }
+
+    private CompletionStage<Answer> submit(Runnable task) {
+        CompletableFuture<Answer> answer = new CompletableFuture<>();
+        List<Runnable> now = new ArrayList<>();
+        lock.lock();
+        try {
+            if (closed || !reading) {
+                Answer refused = closed ? CLOSED : BUSY;
+                now.add(() -> answer.complete(refused));
+            } else {
+                synchronized (pendingAnswers) {
+                    pendingAnswers.add(answer);
+                }
+                task.run();
+                commands.flush();
+                now.addAll(completions);
+                completions.clear();
+            }
+        } finally {
+            lock.unlock();
+        }
+        now.forEach(Runnable::run);
+        return answer.minimalCompletionStage();
+    }
+
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            if (closed) {
+                return;
+            }
+            closed = true;
+            commands.closed();
+        } finally {
+            lock.unlock();
+        }
+        List<CompletableFuture<Answer>> left;
+        synchronized (pendingAnswers) {
+            left = List.copyOf(pendingAnswers);
+            pendingAnswers.clear();
+        }
+        commands.context().connections().unregisterInProcess(this);
+        left.forEach(each -> each.complete(CLOSED_BEFORE_REPLY));
+    }
+
+    private final class InProcessConnection implements ClientConnection, SingleReplyConnection {
+        private final ResultCollector replies = new ResultCollector();
+
+        @Override
+        public String remote() {
+            return remote;
+        }
+
+        @Override
+        public ReplySink replies() {
+            return replies;
+        }
+
+        @Override
+        public void flush() {
+            List<Runnable> now = lock.isHeldByCurrentThread() ? completions : new ArrayList<>();
+            synchronized (pendingAnswers) {
+                for (Answer result : replies.take()) {
+                    CompletableFuture<Answer> answer = pendingAnswers.poll();
+                    if (answer == null) {
+                        // The client was closed meanwhile, which has completed all futures.
+                        break;
+                    }
+                    now.add(() -> answer.complete(result));
+                }
+            }
+            if (now != completions) {
+                now.forEach(Runnable::run);
+            }
+        }
+
+        @Override
+        public void setReading(boolean read) {
+            reading = read;
+        }
+
+        @Override
+        public void close() {
+            LocalClient.this.close();
+        }
+    }
+}

@@ -1,0 +1,138 @@
+package dev.huck.raft.core.server.connection;
+
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.core.engine.DigestChannel;
+import dev.huck.raft.core.engine.ForwardedClient;
+import dev.huck.raft.core.engine.ForwardedConnection;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.jvm.ClientCounters;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.server.acl.Authenticator;
+import dev.huck.raft.core.server.acl.PublishedUserTable;
+import dev.huck.raft.core.server.apply.ConnectedClients;
+import dev.huck.raft.core.server.apply.StateMachineRunner;
+import dev.huck.raft.core.server.machine.InternalClient;
+import dev.huck.raft.core.server.machine.ReplicatedClientState;
+import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.pubsub.PubSubService;
+import java.util.function.Supplier;
+
+/**
+ * Creates the state machine thread and the context of the connections, and connects the two. Connections call {@link StateMachineRunner}
+ * directly; the runner reaches the connections only through {@link ConnectedClients}.
+ */
+public final class ServerWiring implements ConnectedClients {
+    private final ReplicatedState state;
+    private final ClientContext context;
+    private final StateMachineRunner runner;
+
+    /**
+     * Creates both sides, with an empty state machine.
+     *
+     * @param machines creates new state machine instances
+     * @param replicator receives the commands that need the log or the leader
+     * @param digestChannel sends state digests to the other members
+     * @param commands the commands that the node answers itself
+     */
+    public ServerWiring(
+            ProcessResources host,
+            Supplier<? extends Machine> machines,
+            SnapshotStore snapshots,
+            Replicator replicator,
+            DigestChannel digestChannel,
+            NodeCommandTable commands,
+            ClientCounters counters) {
+        Environment env = host.environment();
+        Options options = host.options();
+        this.state = new ReplicatedState(machines, snapshots, this::now, env::wallNanos);
+        PublishedUserTable users = new PublishedUserTable();
+        Authenticator authenticator = new Authenticator(options.password(), users::get, env::nanoTime, env::wallNanos);
+        PubSubService pubSub = new PubSubService(this::execute);
+        this.context = new ClientContext(
+                replicator,
+                commands,
+                state,
+                authenticator,
+                pubSub,
+                new ConnectionRegistry(),
+                new CommandPreparer(env),
+                host.budget(),
+                host.metrics(),
+                counters,
+                env::nanoTime,
+                env::wallNanos);
+        StateMachineRunner.Dependencies shared = new StateMachineRunner.Dependencies(
+                replicator,
+                digestChannel,
+                host.heap(),
+                host.metrics(),
+                counters.slowLog,
+                users,
+                authenticator,
+                pubSub,
+                command -> commands.lookUp(command).spec());
+        this.runner = new StateMachineRunner(env, options, state, snapshots, shared, this);
+    }
+
+    private long now() {
+        return runner.now();
+    }
+
+    private void execute(Runnable task) {
+        runner.execute(task);
+    }
+
+    /** Returns the objects that all connections share. */
+    public ClientContext context() {
+        return context;
+    }
+
+    /** Returns the state machine thread. */
+    public StateMachineRunner runner() {
+        return runner;
+    }
+
+    /** Returns the replicated sessions, blocked commands and users. State machine thread only. */
+    public ReplicatedClientState replicatedClients() {
+        return state.clients();
+    }
+
+    @Override
+    public InternalClient openInternal() {
+        return LocalClient.internal(context, runner);
+    }
+
+    @Override
+    public Client openForwarding() {
+        return LocalClient.forwarding(context, runner);
+    }
+
+    @Override
+    public ForwardedClient openRemote(ForwardedConnection connection, long term) {
+        return ClientHandler.ofRemote(connection, context, runner, term);
+    }
+
+    @Override
+    public void recheckPermissions() {
+        context.connections().recheckPermissions();
+    }
+
+    @Override
+    public void refuseNew() {
+        context.connections().refuseNew();
+    }
+
+    @Override
+    public void stopPreparations() {
+        context.preparer().close();
+    }
+
+    @Override
+    public void closeInProcess() {
+        context.connections().closeInProcess();
+    }
+}

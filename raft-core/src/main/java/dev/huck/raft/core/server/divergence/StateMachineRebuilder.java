@@ -1,0 +1,184 @@
+package dev.huck.raft.core.server.divergence;
+
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.engine.StateDivergence;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.machine.StateListener;
+import dev.huck.raft.core.server.machine.WriteExecutor;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the state machine out of service when its state can't be trusted, and rebuilds it from a snapshot. A rebuild
+ * follows a failure, a divergence from all other members, or the receipt of a newer snapshot from the leader. State
+ * machine thread only, unless stated otherwise.
+ */
+public final class StateMachineRebuilder {
+    private static final Logger LOG = LoggerFactory.getLogger(StateMachineRebuilder.class);
+    private static final long MIN_BACK_OFF_NANOS = 100_000_000L;
+    private static final long MAX_BACK_OFF_NANOS = 10_000_000_000L;
+
+    private final EventThread thread;
+    private final Consumer<Runnable> inbox;
+    private final ReplicatedState state;
+    private final WriteExecutor executor;
+    private final Replicator replicator;
+    private final StateListener listener;
+
+    private long backOff = MIN_BACK_OFF_NANOS;
+    private boolean rebuildScheduled;
+    private long faultIndex;
+    /** The index of the divergence that caused the last rebuild; 0 if no divergence has caused a rebuild. */
+    private long divergenceIndex;
+    /** The next rebuild must start from a snapshot that was taken before this index. */
+    private long rebuildBeforeIndex = Long.MAX_VALUE;
+    /** The index of the last snapshot that the replicator asked this node to restore. */
+    private long requestedIndex;
+    /** Whether the node is stopping, so that no rebuild starts. Thread-safe. */
+    private volatile boolean stopped;
+
+    /**
+     * Creates a rebuilder for the given state.
+     *
+     * @param thread the state machine thread
+     * @param inbox runs a task in a batch of the state machine thread
+     * @param executor runs the state machine's writes
+     * @param replicator is notified of failures, divergences and completed rebuilds
+     * @param listener is notified when the state is taken out of service or replaced
+     */
+    public StateMachineRebuilder(
+            EventThread thread,
+            Consumer<Runnable> inbox,
+            ReplicatedState state,
+            WriteExecutor executor,
+            Replicator replicator,
+            StateListener listener) {
+        this.thread = thread;
+        this.inbox = inbox;
+        this.state = state;
+        this.executor = executor;
+        this.replicator = replicator;
+        this.listener = listener;
+    }
+
+    /** Resets the back-off once the state machine has applied the entry at which it had failed. */
+    public void applied(long index) {
+        if (index >= faultIndex) {
+            backOff = MIN_BACK_OFF_NANOS;
+        }
+    }
+
+    /** Prevents further rebuilds. Thread-safe. */
+    public void stop() {
+        stopped = true;
+    }
+
+    /** Takes the state machine out of service after a failure, and schedules a rebuild. */
+    public void failed(Throwable thrown, long index) {
+        faultIndex = index;
+        state.takeOutOfService("MACHINE this node's state is being rebuilt after a failure at index " + index
+                + " (see the log of the node); nothing was done, ask another node or try again later");
+        listener.changed();
+        replicator.machineFailed(thrown, index);
+        scheduleRebuild();
+    }
+
+    /** Reports a divergence between this node and other members to the replicator. */
+    public void onDivergence(StateDivergence divergence) {
+        boolean again = divergenceIndex != 0 && (divergence.index() == divergenceIndex || !divergence.exact());
+        replicator.diverged(divergence, again);
+    }
+
+    /**
+     * Handles a divergence of this node from all other members; see
+     * {@link dev.huck.raft.core.engine.ReplicatedMachine#onLocalDivergence}.
+     */
+    public void onLocalDivergence(long index, long base, boolean again) {
+        if (state.outOfServiceError() != null) {
+            return;
+        }
+        boolean isUnrecoverable = again || !discardSnapshotsFrom(index, base);
+        state.takeOutOfService("MACHINE this node's state differs from the others' from index " + index + " on"
+                + (isUnrecoverable
+                        ? ": it serves nothing until its directory is emptied and it joins again"
+                        : " and is being rebuilt")
+                + "; nothing was done, ask another node");
+        listener.changed();
+        replicator.machineDistrusted(); // This call makes the replicator disregard an earlier restart notification.
+        divergenceIndex = index;
+        executor.alwaysBuildReplies();
+        faultIndex = index;
+        rebuildBeforeIndex = index;
+        if (isUnrecoverable) {
+            LOG.error(
+                    "this node's state still differs from the others' at index {} and can't be rebuilt: it continues"
+                            + " to vote and to store the log, but serves nothing. Empty its directory and let it join"
+                            + " again; then look for non-deterministic code in the state machine",
+                    index);
+        } else {
+            scheduleRebuild();
+        }
+    }
+
+    private boolean discardSnapshotsFrom(long index, long base) {
+        try {
+            return state.discardSnapshotsFrom(index, base);
+        } catch (IOException e) {
+            LOG.error("can't discard the snapshots of the diverged state", e);
+            return false;
+        }
+    }
+
+    private void scheduleRebuild() {
+        if (!rebuildScheduled) {
+            rebuildScheduled = true;
+            thread.schedule(backOff, () -> inbox.accept(this::rebuild));
+            backOff = Math.min(2 * backOff, MAX_BACK_OFF_NANOS);
+        }
+    }
+
+    private void rebuild() {
+        rebuildScheduled = false;
+        if (stopped || state.outOfServiceError() == null) {
+            return;
+        }
+        try {
+            state.discardSnapshotsFrom(rebuildBeforeIndex, 0);
+            state.restoreNewest();
+        } catch (Throwable e) {
+            LOG.error("can't rebuild the machine from its snapshot; retrying later", e);
+            scheduleRebuild();
+            return;
+        }
+        restarted();
+    }
+
+    private void restarted() {
+        listener.changed();
+        rebuildBeforeIndex = Long.MAX_VALUE;
+        listener.replaced();
+        LOG.info("the machine was rebuilt up to index {}", state.index());
+        replicator.machineRestarted(state.index(), requestedIndex);
+    }
+
+    /** Restores the state machine from the newest snapshot, which a leader has sent. */
+    public void restore(LogPosition position) {
+        requestedIndex = position.index();
+        boolean suspect = state.outOfServiceError() != null;
+        if (!suspect && state.index() >= position.index()) {
+            return;
+        }
+        try {
+            state.restoreNewest();
+        } catch (Throwable e) {
+            failed(e, position.index());
+            return;
+        }
+        // Always report the restart, because a rebuild in progress may have reported an older state meanwhile.
+        restarted();
+    }
+}

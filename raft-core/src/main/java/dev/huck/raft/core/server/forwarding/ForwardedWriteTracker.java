@@ -1,0 +1,219 @@
+package dev.huck.raft.core.server.forwarding;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.core.model.entry.CommandOrigin;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.server.machine.InternalCommands;
+import dev.huck.raft.core.server.machine.ReplicatedState;
+import dev.huck.raft.core.server.queue.QueuedOperation;
+import dev.huck.raft.core.server.queue.QueuedOperation.OperationType;
+import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines from the log the outcome of writes that this node has forwarded, for the case that the leader is lost
+ * before it replies.
+ *
+ * <p>The leader tags each forwarded write with its {@link CommandOrigin}, and appends the write in one term only. When this
+ * node applies the write, it answers the client itself. Once an entry of a later term is applied, a write that has not
+ * appeared before that entry can never be committed, so it is safe to send that write to the next leader. State machine
+ * thread only.
+ */
+public final class ForwardedWriteTracker {
+    private static final String UNKNOWN =
+            "UNKNOWN the leader was lost before it replied, and the log does not tell this node whether the command was"
+                    + " applied: check that before retrying";
+    private static final String NOT_EXECUTED = "CLUSTERDOWN leadership has just changed; nothing was done, try again";
+
+    private final ReplicatedState state;
+    private final Environment environment;
+    private final long store;
+    private final long timeoutNanos;
+
+    private long number;
+    private final Map<Long, QueuedOperation> sent = new HashMap<>();
+    private final List<UnansweredBatch> unanswered = new ArrayList<>();
+    /**
+     * The number of times that this node may have missed an entry or the origins in an entry. The log can't reveal the
+     * outcome of a write sent before such a gap.
+     */
+    private long gaps;
+
+    /** The unanswered commands of one connection, in order, that were forwarded to the leader of one term. */
+    private record UnansweredBatch(ReplyQueue replies, List<QueuedOperation> operations, long term, long deadline) {}
+
+    /** Receives the forwarded commands whose outcome is decided, to fail or requeue them. */
+    public interface OutcomeHandler {
+        void fail(QueuedOperation operation, String error);
+
+        void requeue(List<QueuedOperation> operations);
+    }
+
+    /**
+     * Creates a tracker with no forwarded writes.
+     *
+     * @param store this node's store id
+     * @param timeoutNanos how long a client waits for the outcome of its command, in nanoseconds
+     */
+    public ForwardedWriteTracker(ReplicatedState state, Environment environment, long store, long timeoutNanos) {
+        this.state = state;
+        this.environment = environment;
+        this.store = store;
+        this.timeoutNanos = timeoutNanos;
+        // Start at a random number, so that entries from an earlier process of this node are not mistaken for current
+        // writes.
+        this.number = environment.random().nextLong() >>> 2;
+    }
+
+    /** Starts tracking a command that is about to be forwarded. */
+    public void track(QueuedOperation operation) {
+        if (assignOrigin(operation)) {
+            operation.gapsWhenSent = gaps;
+            sent.put(number, operation);
+        }
+    }
+
+    /** Tags a write with an origin if all members can decode origins, and returns whether the write was tagged. */
+    public boolean assignOrigin(QueuedOperation operation) {
+        // A node that has just joined does not know the members yet, but needs the origin to acknowledge the delivery
+        // of a blocking command's reply. If a member turns out to be older, that counts as a gap.
+        boolean isNeeded =
+                !state.configuration().members().isEmpty() || (operation.forward && operation.holdsBackLater);
+        boolean isMarked = operation.kind == OperationType.WRITE && isNeeded && state.allSupportBlocking();
+        if (isMarked) {
+            operation.origin = new CommandOrigin(store, ++number);
+        }
+        return isMarked;
+    }
+
+    /**
+     * Whether this node answers a forwarded write when it applies the write, even if the leader's reply arrives
+     * earlier. This makes {@code PUBLISH} count this node's subscribers, and makes a change of a user or setting
+     * visible on the client's own node before the reply.
+     */
+    public static boolean isAnsweredLocally(QueuedOperation write) {
+        Command command = write.command;
+        return write.origin != null
+                && command != null
+                && (InternalCommands.isPublish(command)
+                        || InternalCommands.isUserChange(command)
+                        || command.name().equals(InternalCommands.CONFIG_SET));
+    }
+
+    /** Stops tracking a command that was answered or returned. */
+    public void untrack(QueuedOperation operation) {
+        CommandOrigin origin = operation.origin;
+        if (origin != null && origin.store() == store) {
+            sent.remove(origin.number());
+        }
+    }
+
+    /**
+     * Returns the tracked write with the given origin; null if the origin belongs to another node or the write is
+     * already answered.
+     */
+    public @Nullable QueuedOperation find(@Nullable CommandOrigin origin) {
+        return origin == null || origin.store() != store ? null : sent.get(origin.number());
+    }
+
+    /** Records a gap: the state machine was replaced, or leaders may log commands without their origins. */
+    public void recordGap() {
+        gaps++;
+    }
+
+    /** Records that the leader of the given term has not answered these operations and never will. */
+    public void addUnanswered(List<QueuedOperation> operations, long term) {
+        Map<ReplyQueue, List<QueuedOperation>> connections = new LinkedHashMap<>();
+        for (QueuedOperation operation : operations) {
+            connections
+                    .computeIfAbsent(operation.replies, none -> new ArrayList<>())
+                    .add(operation);
+        }
+        connections.forEach((replies, group) -> {
+            replies.unresolvedGroups++;
+            QueuedOperation first = group.stream()
+                    .filter(each -> each.kind == OperationType.WRITE)
+                    .findFirst()
+                    .orElseThrow();
+            long since = first.isBlockedAtLeader ? environment.nanoTime() : first.startedAt;
+            unanswered.add(new UnansweredBatch(replies, group, term, since + timeoutNanos));
+        });
+    }
+
+    public boolean hasUnanswered() {
+        return !unanswered.isEmpty();
+    }
+
+    /** Fails or requeues the unanswered operations whose outcome the log has revealed or whose timeout has expired. */
+    public void resolve(OutcomeHandler outcome) {
+        long now = environment.nanoTime();
+        List<UnansweredBatch> settled = new ArrayList<>();
+        unanswered.removeIf(each -> {
+            boolean ends = isTermComplete(each.term)
+                    || now - each.deadline >= 0
+                    || each.operations.stream().allMatch(QueuedOperation::isDecided);
+            if (ends) {
+                settled.add(each);
+            }
+            return ends;
+        });
+        for (UnansweredBatch each : settled) {
+            boolean isTermComplete = isTermComplete(each.term);
+            for (QueuedOperation operation : each.operations) {
+                String error = operation.isDecided() ? null : error(operation, isTermComplete);
+                if (error != null) {
+                    outcome.fail(operation, error);
+                }
+            }
+            each.replies.unresolvedGroups--;
+            outcome.requeue(each.operations);
+        }
+    }
+
+    /** Whether this node has applied every entry of the given term that will ever be committed. */
+    private boolean isTermComplete(long term) {
+        return state.outOfServiceError() == null && state.term() > term;
+    }
+
+    /** Returns the error for a command that can't be sent again; null if it is safe to send the command again. */
+    private @Nullable String error(QueuedOperation operation, boolean isTermComplete) {
+        if (operation.isReleased) {
+            return null;
+        }
+        // Any blocked command that completed in the log has been answered already.
+        if (operation.kind == OperationType.WRITE
+                && (!isTermComplete || operation.gapsWhenSent != gaps || operation.isBlockedAtLeader)) {
+            return UNKNOWN;
+        }
+        return isTermComplete && operation.mayReturn() && !isOvertaken(operation) ? null : NOT_EXECUTED;
+    }
+
+    /**
+     * Whether a later command of the same connection has completed. In that case the leader had rejected this command,
+     * and the rejection was lost.
+     */
+    private static boolean isOvertaken(QueuedOperation operation) {
+        for (QueuedOperation later = operation.next; later != null; later = later.next) {
+            if (later.forward && later.isDecided()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Fails all unanswered operations, because the node is stopping. */
+    public void stop(OutcomeHandler outcome) {
+        for (UnansweredBatch each : unanswered) {
+            for (QueuedOperation operation : each.operations) {
+                if (!operation.isDecided()) {
+                    outcome.fail(operation, operation.kind == OperationType.WRITE ? UNKNOWN : NOT_EXECUTED);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,129 @@
+package dev.huck.raft.core.server.machine;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Responder;
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.core.engine.reply.ReplyGuard;
+import dev.huck.raft.core.model.entry.EntryCommandReader;
+import dev.huck.raft.core.server.machine.CommandContext.PublishedMessage;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a committed command on the state machine or as an internal command, and writes the command's reply. State
+ * machine thread only.
+ */
+public final class CommittedCommandRunner {
+    private final ReplicatedState state;
+    private final WriteExecutor executor;
+    private final InternalCommands engineCommands;
+    private final ToIntFunction<PublishedMessage> subscribers;
+    private final ApplyTimeAclChecker permissions;
+    private final ReplyGuard discardingGuard = new ReplyGuard(() -> {});
+
+    public CommittedCommandRunner(
+            ReplicatedState state,
+            WriteExecutor executor,
+            ToIntFunction<PublishedMessage> subscribers,
+            ApplyTimeAclChecker permissions) {
+        this.permissions = permissions;
+        this.state = state;
+        this.executor = executor;
+        this.engineCommands = new InternalCommands(executor, subscribers);
+        this.subscribers = subscribers;
+    }
+
+    /** Creates the context for the commands that this runner executes. */
+    public CommandContext newContext() {
+        return new CommandContext(subscribers, permissions);
+    }
+
+    /** Returns the reply writer for commands whose client is not connected to this node. */
+    public ReplyGuard discardingGuard() {
+        return discardingGuard;
+    }
+
+    /**
+     * Runs the command at the reader's current position.
+     *
+     * @param context the context, positioned at this command
+     * @param routed the responder that the state machine chose when it routed the command; null if another node routed
+     *     the command
+     * @param guard the reply writer of the client's connection
+     * @param sink receives the reply; null if no client on this node waits for the reply
+     * @return false if the command has blocked and was not answered
+     * @throws StateMachineFault if the state machine has failed and its state can't be trusted
+     */
+    public boolean run(
+            EntryCommandReader call,
+            CommandContext context,
+            @Nullable Responder<Object> routed,
+            ReplyGuard guard,
+            @Nullable ReplySink sink)
+            throws StateMachineFault {
+        guard.begin(sink);
+        try {
+            if (call.tag() == null && !call.isEngineCommand()) {
+                context.allowBlocking(state.allSupportBlocking());
+                executor.run(state.machine(), call.command(), context, routed, guard);
+            } else {
+                context.allowBlocking(false);
+                engineCommands.run(call, state, context, guard);
+            }
+        } catch (StateMachineFault e) {
+            guard.discard();
+            guard.abandon();
+            throw e;
+        }
+        if (context.isBlocked() && !state.blockedCommands().add(context.toBlockedCommand(call.command()))) {
+            context.allowBlocking(false);
+            guard.replace("BUSY too many commands wait for others; nothing was done, try again");
+        }
+        return end(call.command(), context, guard);
+    }
+
+    /**
+     * Retries a blocked command.
+     *
+     * @param blocked the blocked command, which is removed from the table if it completes
+     * @param context the context of the command that has woken the blocked command
+     * @param mayBlock false if the blocked command has timed out
+     * @param guard the reply writer of the client's connection
+     * @param sink receives the reply; null if no client on this node waits for the reply
+     * @return false if the command stays blocked
+     * @throws StateMachineFault if the state machine has failed and its state can't be trusted
+     */
+    public boolean retryBlocked(
+            BlockedCommand blocked,
+            CommandContext context,
+            boolean mayBlock,
+            ReplyGuard guard,
+            @Nullable ReplySink sink)
+            throws StateMachineFault {
+        guard.begin(sink);
+        context.moveToRetry(blocked);
+        context.allowBlocking(mayBlock);
+        try {
+            executor.run(state.machine(), blocked.command(), context, null, guard);
+        } catch (StateMachineFault e) {
+            guard.discard();
+            guard.abandon();
+            throw e;
+        }
+        if (!context.isBlocked()) {
+            state.blockedCommands().remove(blocked.id());
+        }
+        return end(blocked.command(), context, guard);
+    }
+
+    private boolean end(Command command, CommandContext context, ReplyGuard guard) {
+        if (context.isBlocked()) {
+            guard.discard();
+            guard.abandon();
+            return false;
+        }
+        state.digest().result(guard.resultHash(), guard.alternateHash());
+        guard.end(command);
+        return true;
+    }
+}

@@ -1,0 +1,15 @@
+package dev.huck.raft.core.server.machine;
+
+import dev.huck.raft.api.Answer;
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import java.util.concurrent.CompletionStage;
+
+/** An in-process client through which the node writes its own commands to the log. Thread-safe. */
+public interface InternalClient extends Client {
+    /** Writes an internal command, such as a tick, to the log. Ordinary clients can't send these commands. */
+    CompletionStage<Answer> write(Command command);
+
+    /** Whether this client is closed, so that it refuses further commands. */
+    boolean isClosed();
+}

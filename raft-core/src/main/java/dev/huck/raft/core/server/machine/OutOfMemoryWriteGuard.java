@@ -1,0 +1,91 @@
+package dev.huck.raft.core.server.machine;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.core.model.entry.SessionTag;
+import dev.huck.raft.core.platform.jvm.HeapMonitor;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rejects writes that need memory while the heap is nearly full. The check happens before a write is proposed, because
+ * all nodes must apply a committed write alike, although each node has its own heap. Commands that need no additional
+ * memory are accepted, as they may free memory. If the state machine does not declare which commands need memory, no
+ * command is rejected; otherwise clients could not delete anything.
+ */
+public final class OutOfMemoryWriteGuard {
+    /** Redis's out-of-memory error, followed by advice for the operator. */
+    public static final String OUT_OF_MEMORY =
+            "OOM command not allowed when used memory > 'maxmemory': delete something, or start all nodes with a"
+                    + " larger heap (-Xmx)";
+
+    /**
+     * The out-of-memory error for a session command. A session client would mistake an error without the BUSY code for
+     * the command's result.
+     */
+    private static final String OUT_OF_MEMORY_IN_SESSION =
+            "BUSY the heap is nearly full; nothing was done: delete something, then try again";
+
+    private final @Nullable HeapMonitor heap;
+    private final ReplicatedState state;
+    private final BooleanSupplier proposes;
+
+    // The command table that was last searched for commands that need memory. State machine thread only.
+    private CommandTable searched = CommandTable.EMPTY;
+    private boolean hasGrowingCommands;
+
+    private volatile long applied;
+
+    /**
+     * Creates a guard for the given state machine.
+     *
+     * @param heap monitors the heap; null if the heap can't be measured
+     * @param proposes tells whether this node proposes writes itself instead of leaving that to the leader
+     */
+    public OutOfMemoryWriteGuard(@Nullable HeapMonitor heap, ReplicatedState state, BooleanSupplier proposes) {
+        this.heap = heap;
+        this.state = state;
+        this.proposes = proposes;
+    }
+
+    /** Checks the heap after entries were applied, because the state may have grown. State machine thread only. */
+    public void applied(long index) {
+        applied = index;
+        if (heap != null && hasGrowingCommands() && proposes.getAsBoolean()) {
+            heap.isFull(index);
+        }
+    }
+
+    private boolean hasGrowingCommands() {
+        CommandTable table = state.machine().commands();
+        if (table != searched) {
+            searched = table;
+            hasGrowingCommands = table.specs().stream().anyMatch(OutOfMemoryWriteGuard::needsMemory);
+        }
+        return hasGrowingCommands;
+    }
+
+    /**
+     * Returns the error reply for a write; null if the write may be proposed. Thread-safe, and cheap while the heap is
+     * not full.
+     */
+    public @Nullable String rejectionFor(Command write) {
+        if (heap == null || !heap.wasFull() || !proposes.getAsBoolean() || !heap.isFull(applied)) {
+            return null;
+        }
+        if (SessionTag.isTagged(write)) {
+            return needsMemory(SessionTag.carried(write)) ? OUT_OF_MEMORY_IN_SESSION : null;
+        }
+        return !write.name().equals(SessionTag.ENGINE) && needsMemory(write) ? OUT_OF_MEMORY : null;
+    }
+
+    private boolean needsMemory(Command command) {
+        CommandSpec spec = state.machine().commands().spec(command);
+        return spec != null && needsMemory(spec);
+    }
+
+    private static boolean needsMemory(CommandSpec spec) {
+        return spec.flags().contains("denyoom") || spec.flags().contains("may_grow");
+    }
+}

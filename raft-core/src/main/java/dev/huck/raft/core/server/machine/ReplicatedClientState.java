@@ -1,0 +1,68 @@
+package dev.huck.raft.core.server.machine;
+
+import dev.huck.raft.core.server.acl.AclUserTable;
+import dev.huck.raft.core.server.acl.AppliedUserTable;
+import dev.huck.raft.core.server.session.SessionTable;
+import dev.huck.raft.core.server.session.SessionTableSnapshot;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * The replicated state about clients: ACL users, sessions and blocked commands. In a snapshot, it precedes the
+ * application's state.
+ *
+ * @param sessions the sessions for exactly-once execution
+ * @param blockedCommands the blocked commands
+ * @param users the ACL users
+ */
+public record ReplicatedClientState(
+        SessionTable sessions, BlockedCommandTable blockedCommands, AppliedUserTable users) {
+
+    /** Creates an empty state. */
+    public ReplicatedClientState() {
+        this(new SessionTable(), new BlockedCommandTable());
+    }
+
+    /** Creates a state without ACL users. */
+    public ReplicatedClientState(SessionTable sessions, BlockedCommandTable blockedCommands) {
+        this(sessions, blockedCommands, new AppliedUserTable(AclUserTable.EMPTY));
+    }
+
+    /** An immutable copy of the replicated client state, for a snapshot. */
+    public record ClientStateSnapshot(
+            SessionTableSnapshot sessions, List<BlockedCommand> blockedCommands, AclUserTable users) {
+        /** Writes the users, the blocked commands and the sessions, in this order. */
+        public void writeTo(DataOutput out) throws IOException {
+            users.writeTo(out);
+            BlockedCommandTable.write(blockedCommands, out);
+            sessions.writeTo(out);
+        }
+    }
+
+    public ClientStateSnapshot capture() {
+        return new ClientStateSnapshot(sessions.capture(), blockedCommands.capture(), users.get());
+    }
+
+    /**
+     * Reads the state that {@link ClientStateSnapshot#writeTo} has written.
+     *
+     * @param in the input, which is left positioned after the client state
+     * @throws IOException if the data is invalid, or was written by a newer version
+     */
+    public static ReplicatedClientState read(DataInput in) throws IOException {
+        byte format = in.readByte();
+        AclUserTable users = AclUserTable.EMPTY;
+        if (format == AclUserTable.FORMAT) {
+            users = AclUserTable.read(in);
+            format = in.readByte();
+        }
+        BlockedCommandTable blockedCommands = new BlockedCommandTable();
+        if (format == BlockedCommandTable.FORMAT) {
+            blockedCommands = BlockedCommandTable.read(in);
+            format = in.readByte();
+        }
+        return new ReplicatedClientState(SessionTable.read(format, in), blockedCommands, new AppliedUserTable(users));
+    }
+}

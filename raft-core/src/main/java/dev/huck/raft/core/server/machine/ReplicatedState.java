@@ -1,0 +1,333 @@
+package dev.huck.raft.core.server.machine;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.ReadContext;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.platform.storage.CorruptSnapshotException;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import dev.huck.raft.core.server.acl.AclUserTable;
+import dev.huck.raft.core.server.session.SessionTable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Holds the current state machine instance, the replicated client state, the applied log position, and whether the
+ * state can be trusted. State machine thread only, unless stated otherwise.
+ */
+public final class ReplicatedState implements CurrentMachine {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicatedState.class);
+
+    private final Supplier<? extends Machine> machines;
+    private final SnapshotStore snapshots;
+    private final CurrentReadContext readPoint;
+    private volatile Machine machine;
+    private volatile int epoch;
+    private volatile @Nullable String outOfServiceError;
+    private volatile boolean allSupportBlocking = true;
+    private long index;
+    private long term;
+    private long stamp;
+    private Configuration configuration = Configuration.EMPTY;
+    private ReplicatedClientState clients = new ReplicatedClientState();
+    private final StateDigest digest = new StateDigest();
+
+    /**
+     * The context of a read: the log position and time after the last applied command, which may be in the middle of an
+     * entry.
+     */
+    private static final class CurrentReadContext implements ReadContext {
+        private final LongSupplier leaderClock;
+        private final LongSupplier ownClock;
+        private long index;
+        private long nanos;
+        private boolean live;
+        /** The leader's clock for the current read; -1 until the read asks for it, which few reads do. */
+        private long leaderTime;
+
+        private boolean usedUnloggedTime;
+        private BiConsumer<Duration, Supplier<Command>> proposals = (delay, write) -> {};
+
+        CurrentReadContext(LongSupplier leaderClock, LongSupplier ownClock) {
+            this.leaderClock = leaderClock;
+            this.ownClock = ownClock;
+        }
+
+        @Override
+        public long index() {
+            return index;
+        }
+
+        @Override
+        public long nanos() {
+            return nanos;
+        }
+
+        @Override
+        public long clock() {
+            long now = leaderTime();
+            return Math.max(now == 0 ? ownClock.getAsLong() : now, nanos);
+        }
+
+        private long leaderTime() {
+            if (leaderTime < 0) {
+                leaderTime = leaderClock.getAsLong();
+            }
+            return leaderTime;
+        }
+
+        @Override
+        public boolean isPast(long time) {
+            if (time <= nanos) {
+                return true;
+            }
+            boolean past = live && time <= leaderTime();
+            usedUnloggedTime |= past;
+            return past;
+        }
+
+        @Override
+        public void propose(Duration delay, Supplier<Command> write) {
+            proposals.accept(delay, write);
+        }
+    }
+
+    /**
+     * Creates the state with an empty state machine.
+     *
+     * @param machines creates new state machine instances
+     * @param snapshots the stored snapshots of the state machine
+     * @param leaderClock the leader's wall clock, or this node's estimate of that clock; 0 while this node can't submit
+     *     writes
+     * @param ownClock this node's wall clock
+     */
+    public ReplicatedState(
+            Supplier<? extends Machine> machines,
+            SnapshotStore snapshots,
+            LongSupplier leaderClock,
+            LongSupplier ownClock) {
+        this.readPoint = new CurrentReadContext(leaderClock, ownClock);
+        this.machines = machines;
+        this.snapshots = snapshots;
+        this.machine = machines.get();
+    }
+
+    /** Sets the receiver of the writes that reads {@linkplain ReadContext#propose propose}. */
+    public void proposeTo(BiConsumer<Duration, Supplier<Command>> proposals) {
+        readPoint.proposals = proposals;
+    }
+
+    @Override
+    public Machine machine() {
+        return machine;
+    }
+
+    @Override
+    public int epoch() {
+        return epoch;
+    }
+
+    /** Returns the error reply for clients while the state can't be trusted; otherwise null. Thread-safe. */
+    @Nullable
+    public String outOfServiceError() {
+        return outOfServiceError;
+    }
+
+    /** Takes the current instance out of service: it serves no more reads and applies no more entries. */
+    public void takeOutOfService(String error) {
+        outOfServiceError = error;
+    }
+
+    /** Returns the index of the last completely applied entry. */
+    public long index() {
+        return index;
+    }
+
+    /** Returns the term of the last completely applied entry. */
+    public long term() {
+        return term;
+    }
+
+    LogPosition position() {
+        return new LogPosition(index, term);
+    }
+
+    long stamp() {
+        return stamp;
+    }
+
+    public Configuration configuration() {
+        return configuration;
+    }
+
+    /** Returns the replicated table of client sessions. */
+    public SessionTable sessions() {
+        return clients.sessions();
+    }
+
+    /** Returns the replicated table of blocked commands. */
+    public BlockedCommandTable blockedCommands() {
+        return clients.blockedCommands();
+    }
+
+    /** Returns the replicated ACL users. */
+    public AclUserTable users() {
+        return clients.users().get();
+    }
+
+    /** Replaces the ACL users with the result of a committed change. */
+    void users(AclUserTable changed) {
+        clients.users().set(changed);
+    }
+
+    /** Returns the replicated sessions, blocked commands and users. */
+    public ReplicatedClientState clients() {
+        return clients;
+    }
+
+    /**
+     * Whether all members support the features added after the first release: blocking commands, ticks, pub/sub
+     * messages and ACL users. Thread-safe.
+     */
+    public boolean allSupportBlocking() {
+        return allSupportBlocking;
+    }
+
+    /** Returns the digest of all applied entries and their results. */
+    public StateDigest digest() {
+        return digest;
+    }
+
+    public ReadContext readContext() {
+        return readPoint;
+    }
+
+    /**
+     * Resets the read context for the next read.
+     *
+     * @param live true if the leader's clock decides whether a time has passed; false if only replicated time decides
+     */
+    public void beginRead(boolean live) {
+        readPoint.live = live;
+        readPoint.leaderTime = -1;
+        readPoint.usedUnloggedTime = false;
+    }
+
+    /**
+     * Whether the last read relied on a time that is not in the log yet. Such a read must run again after a tick has
+     * logged that time.
+     */
+    public boolean readUsedUnloggedTime() {
+        return readPoint.usedUnloggedTime;
+    }
+
+    /** Records that a command of the entry after {@link #index} has run. */
+    public void commandApplied(long ofIndex, long nanos) {
+        readPoint.index = ofIndex;
+        readPoint.nanos = nanos;
+    }
+
+    /**
+     * Records that all commands of the entry after {@link #index} have run; {@code nanos} is the time of the entry's
+     * last command.
+     */
+    public void applied(long toIndex, long toTerm, long nanos) {
+        index = toIndex;
+        term = toTerm;
+        stamp = Math.max(stamp, nanos); // Retried blocked commands may have advanced the time.
+        commandApplied(toIndex, stamp);
+    }
+
+    public void configured(Configuration to) {
+        configuration = to;
+        allSupportBlocking = to.members().isEmpty() || to.protocol() >= 3;
+    }
+
+    /**
+     * Replaces the state machine with a new instance, restored from the newest intact snapshot, or empty if no snapshot
+     * exists. Corrupt snapshot files are set aside. An intact file that the state machine rejects is kept, because the
+     * fault may lie with this version of the application.
+     *
+     * @return the restored snapshot; null if no snapshot exists
+     * @throws IOException if the state machine or the disk failed; the current instance is then unchanged
+     */
+    @Nullable
+    public SnapshotInfo restoreNewest() throws IOException {
+        while (true) {
+            SnapshotInfo info = snapshots.newest();
+            Machine fresh = machines.get();
+            if (fresh == machine) {
+                throw new HuckException.StartFailed(
+                        "ERR the supplier returned the same machine twice: it must create a new one each time", null);
+            }
+            if (info == null) {
+                install(fresh, LogPosition.START, 0, Configuration.EMPTY, new ReplicatedClientState());
+                digest.begin(0, 0);
+                return null;
+            }
+            ReplicatedClientState[] restored = new ReplicatedClientState[1];
+            try {
+                snapshots.restore(info, in -> {
+                    restored[0] = ReplicatedClientState.read(in);
+                    fresh.restore(in);
+                });
+            } catch (CorruptSnapshotException e) {
+                LOG.error("{}; setting it aside and using the one before", e.getMessage());
+                snapshots.discardBad(info);
+                continue;
+            }
+            install(fresh, info.position(), info.stamp(), info.configuration(), restored[0]);
+            digest.begin(info.position().index(), info.digest());
+            return info;
+        }
+    }
+
+    /**
+     * Discards the snapshots that include the given entry, so that the state machine can be rebuilt from an earlier
+     * snapshot. A snapshot beyond the applied index is kept, because another node has sent it and the log may already
+     * depend on it.
+     *
+     * @param index the index of the entry
+     * @param base the index after which this node's log starts
+     * @return false if neither an earlier snapshot nor the log allows a rebuild; nothing is discarded then
+     * @throws IOException if the disk failed
+     */
+    public boolean discardSnapshotsFrom(long index, long base) throws IOException {
+        long oldest = 0;
+        for (SnapshotInfo info : snapshots.all()) {
+            if (info.position().index() < index) {
+                oldest = Math.max(oldest, info.position().index());
+            }
+        }
+        if (oldest < base) {
+            return false;
+        }
+        for (SnapshotInfo info : snapshots.all()) {
+            if (info.position().index() >= index && info.position().index() <= index()) {
+                snapshots.discardBad(info);
+            }
+        }
+        return true;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // only the state machine thread writes the field
+    private void install(
+            Machine fresh, LogPosition position, long nanos, Configuration at, ReplicatedClientState with) {
+        stamp = 0;
+        applied(position.index(), position.term(), nanos);
+        configured(at);
+        clients = with;
+        machine = fresh;
+        epoch++;
+        outOfServiceError = null;
+    }
+}

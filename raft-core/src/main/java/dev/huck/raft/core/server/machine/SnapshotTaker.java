@@ -1,0 +1,114 @@
+package dev.huck.raft.core.server.machine;
+
+import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.storage.SnapshotStore;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Captures a snapshot on the state machine thread, and writes the snapshot to disk on another thread, because writing
+ * may take long.
+ */
+public final class SnapshotTaker {
+    private static final Logger LOG = LoggerFactory.getLogger(SnapshotTaker.class);
+
+    private final ReplicatedState state;
+    private final SnapshotStore files;
+    private final EventThread snapshotThread;
+    private final Replicator replicator;
+
+    public SnapshotTaker(
+            ReplicatedState state, SnapshotStore files, EventThread snapshotThread, Replicator replicator) {
+        this.state = state;
+        this.files = files;
+        this.snapshotThread = snapshotThread;
+        this.replicator = replicator;
+    }
+
+    /** Captures the current state and starts saving it. Called on the state machine thread, between two entries. */
+    public void capture() {
+        Snapshot captured;
+        try {
+            captured = state.machine().snapshot();
+            if (captured.isBlocking()) {
+                captured = copyToMemory(captured);
+            }
+        } catch (Throwable e) {
+            LOG.error("can't capture the machine at index {}; the log is kept", state.index(), e);
+            replicator.snapshotAbandoned("the machine could not be captured (see the log of the node)");
+            return;
+        }
+        if (captured.isDisabled()) {
+            discard(captured);
+            replicator.snapshotAbandoned("disabled");
+            return;
+        }
+        Snapshot snapshot = captured;
+        ReplicatedClientState.ClientStateSnapshot clients = state.clients().capture();
+        LogPosition position = state.position();
+        Configuration configuration = state.configuration();
+        long stamp = state.stamp();
+        long digest = state.digest().value();
+        int epoch = state.epoch();
+        Snapshot whole = out -> {
+            clients.writeTo(out);
+            snapshot.writeTo(out);
+            if (state.epoch() != epoch || state.outOfServiceError() != null) {
+                throw new IOException("the machine has been replaced meanwhile, and its state may be wrong");
+            }
+        };
+        snapshotThread.execute(() -> {
+            try {
+                save(position, configuration, stamp, digest, whole);
+            } finally {
+                discard(snapshot);
+            }
+        });
+    }
+
+    /**
+     * Copies a snapshot that reads the live state into memory. Such a snapshot must be written before the next command
+     * runs, and memory is faster than the disk.
+     */
+    private static Snapshot copyToMemory(Snapshot live) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            live.writeTo(out);
+        } finally {
+            live.discard();
+        }
+        return out -> out.write(bytes.toByteArray());
+    }
+
+    private void save(LogPosition position, Configuration configuration, long stamp, long digest, Snapshot whole) {
+        LogPosition saved;
+        try {
+            saved = files.save(position, configuration, stamp, digest, whole).position();
+        } catch (InterruptedIOException e) {
+            LOG.info("cancelled the snapshot at index {}: {}", position.index(), e.getMessage());
+            replicator.snapshotAbandoned("the node is stopping");
+            return;
+        } catch (Throwable e) {
+            LOG.error("can't write the snapshot at index {}; the log is kept", position.index(), e);
+            replicator.snapshotAbandoned("the snapshot could not be written: " + e.getMessage());
+            return;
+        }
+        replicator.snapshotSaved(saved);
+    }
+
+    private static void discard(Snapshot snapshot) {
+        try {
+            snapshot.discard();
+        } catch (RuntimeException e) {
+            LOG.warn("can't discard a snapshot", e);
+        }
+    }
+}

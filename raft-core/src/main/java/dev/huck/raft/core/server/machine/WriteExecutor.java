@@ -1,0 +1,166 @@
+package dev.huck.raft.core.server.machine;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MissingArgumentException;
+import dev.huck.raft.api.Mutation;
+import dev.huck.raft.api.Responder;
+import dev.huck.raft.api.WriteHandler;
+import dev.huck.raft.core.engine.reply.ApplicationErrors;
+import dev.huck.raft.core.engine.reply.ReplyGuard;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs committed writes on the state machine, and classifies an exception either as a deterministic error reply or as a
+ * fault that makes the state untrustworthy. The behaviour must not depend on whether the command's client is connected
+ * to this node.
+ */
+public final class WriteExecutor {
+    private static final Logger LOG = LoggerFactory.getLogger(WriteExecutor.class);
+
+    private final RecordingApplier applier = new RecordingApplier();
+    private boolean alwaysBuildsReplies;
+
+    /**
+     * Makes this executor build replies even for commands without a client. The replies show whether a divergence is
+     * caused only by one state machine using a command table and the other not.
+     */
+    public void alwaysBuildReplies() {
+        alwaysBuildsReplies = true;
+    }
+
+    /**
+     * A marker for a write that another node has routed: the responder that the state machine supplies at apply time
+     * writes the reply.
+     */
+    public static final Responder<Object> APPLY_TIME_RESPONDER = (reply, result) -> {
+        throw new AssertionError("never called");
+    };
+
+    /**
+     * Runs one committed write and writes its reply.
+     *
+     * @param command the command, as decoded from the log entry
+     * @param context the context, positioned at the command
+     * @param routed the responder from the routing pass; null if this node did not route the command
+     * @param reply the reply writer, already begun; it may have no client
+     * @throws StateMachineFault if the state machine has failed and its state can't be trusted
+     */
+    public void run(
+            Machine machine,
+            Command command,
+            CommandContext context,
+            @Nullable Responder<Object> routed,
+            ReplyGuard reply)
+            throws StateMachineFault {
+        applier.reset();
+        Object result;
+        try {
+            machine.command(applier, command);
+            WriteHandler writer = applier.writer();
+            Command argument = applier.command();
+            if (writer != null && argument != null) {
+                if (applier.mayBlock()) {
+                    runBlocking(writer, argument, context, reply);
+                } else {
+                    writer.run(context, argument, reply);
+                }
+                return;
+            }
+            Mutation<Object> mutation = applier.mutation();
+            if (mutation == null) {
+                reply.replace(reportMissingWrite(command, context.index()));
+                return;
+            }
+            result = mutation.apply(context);
+            reply.setResult(result);
+        } catch (CommandException e) {
+            context.failed();
+            reply.replace(ApplicationErrors.message(e));
+            return;
+        } catch (MissingArgumentException e) {
+            context.failed();
+            reply.replace(ApplicationErrors.message(e), ApplicationErrors.inWrite(context.index()));
+            return;
+        } catch (UncheckedIOException e) {
+            throw new StateMachineFault(e);
+        } catch (RuntimeException e) {
+            context.failed();
+            reply.replace(ApplicationErrors.inWrite(command, context.index(), e));
+            return;
+        } catch (Throwable e) {
+            // An Error or I/O exception has its cause outside the state, so other nodes may not fail.
+            throw new StateMachineFault(e);
+        }
+        Responder<Object> responder = routed == null || routed == APPLY_TIME_RESPONDER ? applier.responder() : routed;
+        if (responder == null || !(reply.hasReceiver() || alwaysBuildsReplies)) {
+            return;
+        }
+        try {
+            responder.respond(reply, result);
+        } catch (Throwable e) {
+            if (routed == null && reply.hasReceiver() && e instanceof VirtualMachineError) {
+                // All nodes store this session reply for retries, and the other nodes may not be out of memory.
+                throw new StateMachineFault(e);
+            }
+            reply.replace(ApplicationErrors.inReply(command, e));
+        }
+    }
+
+    private static void runBlocking(WriteHandler writer, Command argument, CommandContext context, ReplyGuard reply)
+            throws IOException {
+        int signals = context.signals();
+        int messages = context.messages();
+        context.markBlockingCommand();
+        writer.run(context, argument, reply);
+        if (context.isBlocked()) {
+            context.discardEffects(signals, messages);
+        }
+    }
+
+    /**
+     * Runs the state machine's tick if the tick is due.
+     *
+     * @param context the context, positioned at the tick command
+     * @return false if the tick threw a deterministic exception; the state is then still the same on every node
+     * @throws StateMachineFault if the state machine has failed and its state can't be trusted
+     */
+    boolean tick(Machine machine, CommandContext context) throws StateMachineFault {
+        try {
+            if (machine.nextTick() <= context.nanos()) {
+                machine.tick(context);
+            }
+            return true;
+        } catch (UncheckedIOException e) {
+            throw new StateMachineFault(e);
+        } catch (RuntimeException e) {
+            LOG.error("the machine's tick failed at index {}, on every node", context.index(), e);
+            return false;
+        } catch (Throwable e) {
+            throw new StateMachineFault(e);
+        }
+    }
+
+    private String reportMissingWrite(Command command, long index) {
+        String instead = applier.call() == RecordingApplier.ApplierMethod.NONE
+                ? "none of its applier's methods"
+                : "'" + applier.call().name().toLowerCase(java.util.Locale.ROOT) + "'";
+        LOG.error(
+                "the machine is not deterministic: it called 'write' when '{}' was routed, but {} when it was"
+                        + " replicated at index {}",
+                command.name(),
+                instead,
+                index);
+        return "ERR the machine did not write for '" + printable(command.name()) + "' at index " + index
+                + ": its replicated pass must call 'write' as its routing pass did";
+    }
+
+    private static String printable(String name) {
+        return name.length() <= 64 ? name : name.substring(0, 64);
+    }
+}

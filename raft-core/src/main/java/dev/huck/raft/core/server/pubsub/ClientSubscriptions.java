@@ -1,0 +1,188 @@
+package dev.huck.raft.core.server.pubsub;
+
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.core.platform.jvm.ClientMemoryBudget;
+import dev.huck.raft.core.server.acl.ConnectionPrincipal;
+import dev.huck.raft.core.server.machine.CommandContext.PublishedMessage;
+import dev.huck.raft.core.server.pubsub.SubscriptionRegistry.SubscriptionType;
+import dev.huck.raft.core.server.queue.ReplyQueue;
+import java.nio.ByteBuffer;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The pub/sub subscriptions and the {@code MONITOR} status of one connection, and the messages pushed to it. While the
+ * connection has any subscription, only the state machine thread writes to it. State machine thread only.
+ */
+public final class ClientSubscriptions implements SubscriptionRegistry.Subscriber {
+    /**
+     * The memory of a subscription apart from its name, in bytes: entries in two sets and a map, and a set of
+     * subscribers.
+     */
+    private static final int OVERHEAD = 400;
+
+    private final ReplyQueue replies;
+    private final MessageSender sender;
+    private final SubscriptionRegistry subscriptions;
+    private final Map<SubscriptionType, Set<ByteBuffer>> names = new EnumMap<>(SubscriptionType.class);
+    private final ClientMemoryBudget budget;
+    /** The bytes that this connection's subscriptions are charged to the memory budget. */
+    private long chargedBytes;
+
+    private boolean monitors;
+
+    /** Writes to a connection between its replies. */
+    public interface MessageSender {
+        /** Writes a message that is not a reply to a command, after the connection's last reply. */
+        void push(ReplyQueue replies, Consumer<ReplySink> message);
+    }
+
+    public ClientSubscriptions(
+            ReplyQueue replies, MessageSender sender, SubscriptionRegistry subscriptions, ClientMemoryBudget budget) {
+        this.budget = budget;
+        this.replies = replies;
+        this.sender = sender;
+        this.subscriptions = subscriptions;
+        for (SubscriptionType kind : SubscriptionType.values()) {
+            names.put(kind, new LinkedHashSet<>());
+        }
+    }
+
+    private Set<ByteBuffer> of(SubscriptionType kind) {
+        return names.getOrDefault(kind, Set.of());
+    }
+
+    /**
+     * Subscribes to channels or patterns and confirms each subscription. If the budget has no memory for all of them,
+     * no subscription is added.
+     */
+    public void subscribe(SubscriptionType kind, List<ByteBuffer> wanted, ReplySink to) {
+        long more = wanted.stream()
+                .distinct()
+                .filter(name -> !of(kind).contains(name))
+                .mapToLong(name -> size(kind, name))
+                .sum();
+        if (!charge(chargedBytes + more)) {
+            charge(chargedBytes - more);
+            to.error("BUSY this node has no memory for more subscriptions; nothing was done. Unsubscribe from some, use"
+                    + " a pattern, or raise --memory-budget");
+            return;
+        }
+        for (ByteBuffer name : wanted) {
+            if (of(kind).add(name)) {
+                subscriptions.add(kind, name, this);
+            }
+            confirm(kind.subscribed, kind, name, to);
+        }
+        changed();
+    }
+
+    /**
+     * Unsubscribes from the given channels or patterns, or from all of this type if the list is empty, and confirms
+     * each removal.
+     */
+    public void unsubscribe(SubscriptionType kind, List<ByteBuffer> wanted, ReplySink to) {
+        List<ByteBuffer> leaving = wanted.isEmpty() ? List.copyOf(of(kind)) : wanted;
+        for (ByteBuffer name : leaving) {
+            if (of(kind).remove(name)) {
+                subscriptions.remove(kind, name, this);
+                charge(chargedBytes - size(kind, name));
+            }
+            confirm(kind.unsubscribed, kind, name, to);
+        }
+        if (leaving.isEmpty()) {
+            to.push(3);
+            to.text(kind.unsubscribed);
+            to.nil();
+            to.integer(count(kind));
+        }
+        changed();
+    }
+
+    /** Returns the memory of a subscription. A pattern counts twice, because a compiled copy is kept for matching. */
+    private static long size(SubscriptionType kind, ByteBuffer name) {
+        return OVERHEAD + name.remaining() * (kind == SubscriptionType.PATTERN ? 2L : 1L);
+    }
+
+    /** Sets the bytes charged to the memory budget, and returns whether they fit. */
+    private boolean charge(long bytes) {
+        long before = chargedBytes;
+        chargedBytes = bytes;
+        return budget.accountRetained(before, bytes);
+    }
+
+    private void confirm(String what, SubscriptionType kind, ByteBuffer name, ReplySink to) {
+        to.push(3);
+        to.text(what);
+        to.bulk(SubscriptionRegistry.bytes(name));
+        to.integer(count(kind));
+    }
+
+    /** Returns the subscription count for a confirmation. Channels and patterns are counted together, as in Redis. */
+    private int count(SubscriptionType kind) {
+        return kind == SubscriptionType.SHARD
+                ? of(kind).size()
+                : of(SubscriptionType.CHANNEL).size()
+                        + of(SubscriptionType.PATTERN).size();
+    }
+
+    /** Whether the user is permitted to receive all subscribed channels and patterns. */
+    public boolean isPermittedFor(ConnectionPrincipal principal) {
+        return names.entrySet().stream().allMatch(each -> each.getValue().stream()
+                .allMatch(name -> principal.maySubscribe(
+                        SubscriptionRegistry.bytes(name), each.getKey() == SubscriptionType.PATTERN)));
+    }
+
+    private void changed() {
+        boolean subscribes = names.values().stream().anyMatch(some -> !some.isEmpty());
+        replies.receivesPushes(monitors || subscribes, subscribes);
+    }
+
+    /** Makes the connection receive a {@code MONITOR} line for each command of this node's clients. */
+    public void monitor() {
+        monitors = true;
+        subscriptions.addMonitor(this);
+        changed();
+    }
+
+    /** Ends all subscriptions and monitoring, without sending confirmations. */
+    public void unsubscribeAll() {
+        names.forEach((kind, some) -> some.forEach(name -> subscriptions.remove(kind, name, this)));
+        names.values().forEach(Set::clear);
+        charge(0);
+        subscriptions.removeMonitor(this);
+        monitors = false;
+        changed();
+    }
+
+    @Override
+    public void receive(SubscriptionType kind, ByteBuffer name, PublishedMessage message) {
+        push(to -> {
+            to.push(kind == SubscriptionType.PATTERN ? 4 : 3);
+            to.text(kind.message);
+            to.bulk(SubscriptionRegistry.bytes(name));
+            if (kind == SubscriptionType.PATTERN) {
+                to.bulk(message.channel());
+            }
+            to.bulk(message.content());
+        });
+    }
+
+    @Override
+    public void onMessagesMissed() {
+        replies.abort();
+    }
+
+    @Override
+    public void receiveMonitorLine(String line) {
+        push(to -> to.simple(line));
+    }
+
+    private void push(Consumer<ReplySink> message) {
+        sender.push(replies, message);
+    }
+}

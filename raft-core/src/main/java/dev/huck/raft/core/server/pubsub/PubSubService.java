@@ -1,0 +1,63 @@
+package dev.huck.raft.core.server.pubsub;
+
+import dev.huck.raft.api.MessageListener;
+import dev.huck.raft.api.internal.HostPort;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives other threads access to the node's {@link SubscriptionRegistry}, which belong to the state machine thread.
+ * Thread-safe, unless stated otherwise.
+ */
+public final class PubSubService {
+    private final SubscriptionRegistry subscriptions = new SubscriptionRegistry();
+    private final Executor machineThread;
+    private volatile boolean monitored;
+    private @Nullable HostPort lastLeader;
+
+    public PubSubService(Executor machineThread) {
+        this.machineThread = machineThread;
+    }
+
+    /** Returns the registry of this node's subscribers. State machine thread only. */
+    public SubscriptionRegistry subscriptions() {
+        return subscriptions;
+    }
+
+    /** Subscribes an in-process listener to a channel, and returns an action that unsubscribes the listener. */
+    public Runnable listen(String channel, MessageListener listener) {
+        ByteBuffer name = ByteBuffer.wrap(channel.getBytes(StandardCharsets.UTF_8));
+        machineThread.execute(() -> subscriptions.addListener(name, listener));
+        return () -> machineThread.execute(() -> subscriptions.removeListener(name, listener));
+    }
+
+    /** Whether a client has sent {@code MONITOR}. */
+    public boolean isMonitored() {
+        return monitored;
+    }
+
+    /** Sends a line that describes a command to all {@code MONITOR} clients. */
+    public void sendToMonitors(String line) {
+        machineThread.execute(() -> subscriptions.sendToMonitors(line));
+    }
+
+    /**
+     * Announces a new leader to Redis Sentinel clients; does nothing if the leader is null or unchanged. State machine
+     * thread only.
+     */
+    public void onLeaderChanged(@Nullable String leader) {
+        HostPort.parse(leader == null ? "" : leader)
+                .filter(now -> !now.equals(lastLeader))
+                .ifPresent(now -> {
+                    subscriptions.announceLeader(lastLeader, now);
+                    lastLeader = now;
+                });
+    }
+
+    /** Makes the current {@code MONITOR} status visible to other threads. State machine thread only. */
+    public void endBatch() {
+        monitored = subscriptions.isMonitored();
+    }
+}

@@ -1,0 +1,262 @@
+package dev.huck.raft.core.server.pubsub;
+
+import dev.huck.raft.api.MessageListener;
+import dev.huck.raft.api.internal.Glob;
+import dev.huck.raft.api.internal.HostPort;
+import dev.huck.raft.core.server.machine.CommandContext.PublishedMessage;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The registry of this node's pub/sub subscribers and {@code MONITOR} clients. Published messages are in the log, so
+ * all nodes deliver them in the same order. State machine thread only.
+ */
+public final class SubscriptionRegistry {
+    private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
+
+    /** The types of subscription. Each type has its own namespace. */
+    public enum SubscriptionType {
+        /** A subscription to a channel. */
+        CHANNEL("subscribe", "message"),
+        /** A subscription to all channels whose names match a pattern. */
+        PATTERN("psubscribe", "pmessage"),
+        /** A subscription to a Redis Cluster shard channel. Huck has one shard. */
+        SHARD("ssubscribe", "smessage");
+
+        public final String subscribed;
+        public final String unsubscribed;
+        public final String message;
+
+        SubscriptionType(String subscribed, String message) {
+            this.subscribed = subscribed;
+            this.unsubscribed = subscribed.replace("sub", "unsub");
+            this.message = message;
+        }
+    }
+
+    /**
+     * The master name by which Redis Sentinel clients ask for this cluster's leader. It is the name in Sentinel's
+     * sample configuration file.
+     */
+    public static final String SENTINEL_MASTER_NAME = "mymaster";
+
+    /** A connection that receives pub/sub messages or {@code MONITOR} lines. */
+    public interface Subscriber {
+        /**
+         * Delivers a published message.
+         *
+         * @param kind the type of the subscription that matched
+         * @param name the channel or pattern of the subscription that matched
+         */
+        void receive(SubscriptionType kind, ByteBuffer name, PublishedMessage message);
+
+        /** Reports that this subscriber has missed messages, which can't be recovered. */
+        void onMessagesMissed();
+
+        /** Delivers a {@code MONITOR} line that describes a command of one of this node's clients. */
+        void receiveMonitorLine(String line);
+    }
+
+    private final Map<SubscriptionType, Map<ByteBuffer, Set<Subscriber>>> all = new LinkedHashMap<>();
+    private final Map<ByteBuffer, Glob> patterns = new HashMap<>();
+    private final Set<Subscriber> monitors = new LinkedHashSet<>();
+    /** The in-process listeners of each channel. They are not counted as subscribers. */
+    private final Map<ByteBuffer, List<MessageListener>> listeners = new HashMap<>();
+    /**
+     * The index of the last entry whose messages are all delivered. A rebuild applies entries again, and their messages
+     * must not be delivered twice.
+     */
+    private long deliveredIndex;
+    /**
+     * The number of delivered messages of the next entry, and the number of its messages that the current attempt to
+     * apply it has published.
+     */
+    private int deliveredInEntry;
+
+    private int publishedInEntry;
+
+    public SubscriptionRegistry() {
+        for (SubscriptionType kind : SubscriptionType.values()) {
+            all.put(kind, new LinkedHashMap<>());
+        }
+    }
+
+    /** Returns a copy of the bytes of a channel name or pattern. */
+    public static byte[] bytes(ByteBuffer name) {
+        byte[] bytes = new byte[name.remaining()];
+        name.duplicate().get(bytes);
+        return bytes;
+    }
+
+    private Map<ByteBuffer, Set<Subscriber>> of(SubscriptionType kind) {
+        return all.getOrDefault(kind, Map.of());
+    }
+
+    public void add(SubscriptionType kind, ByteBuffer name, Subscriber subscriber) {
+        of(kind).computeIfAbsent(name, none -> new LinkedHashSet<>()).add(subscriber);
+        if (kind == SubscriptionType.PATTERN) {
+            patterns.computeIfAbsent(name, none -> new Glob(bytes(name)));
+        }
+    }
+
+    public void remove(SubscriptionType kind, ByteBuffer name, Subscriber subscriber) {
+        Set<Subscriber> subscribers = of(kind).get(name);
+        if (subscribers != null && subscribers.remove(subscriber) && subscribers.isEmpty()) {
+            of(kind).remove(name);
+            if (kind == SubscriptionType.PATTERN) {
+                patterns.remove(name);
+            }
+        }
+    }
+
+    public void addListener(ByteBuffer channel, MessageListener listener) {
+        listeners.computeIfAbsent(channel, none -> new ArrayList<>()).add(listener);
+    }
+
+    public void removeListener(ByteBuffer channel, MessageListener listener) {
+        List<MessageListener> left = listeners.get(channel);
+        if (left != null && left.remove(listener) && left.isEmpty()) {
+            listeners.remove(channel);
+        }
+    }
+
+    private static void notifyListener(MessageListener listener, Consumer<MessageListener> notification) {
+        try {
+            notification.accept(listener);
+        } catch (RuntimeException e) {
+            LOG.error("an in-process message listener has thrown an exception; the node continues", e);
+        }
+    }
+
+    /** Delivers a message that a committed command has published, unless the message was delivered before a rebuild. */
+    public void publish(long index, PublishedMessage message) {
+        if (index <= deliveredIndex || ++publishedInEntry <= deliveredInEntry) {
+            return;
+        }
+        deliveredInEntry = publishedInEntry;
+        send(message);
+    }
+
+    private void send(PublishedMessage message) {
+        ByteBuffer channel = ByteBuffer.wrap(message.channel());
+        SubscriptionType kind = message.isSharded() ? SubscriptionType.SHARD : SubscriptionType.CHANNEL;
+        of(kind).getOrDefault(channel, Set.of()).forEach(each -> each.receive(kind, channel, message));
+        if (kind == SubscriptionType.CHANNEL) {
+            listeners
+                    .getOrDefault(channel, List.of())
+                    .forEach(each -> notifyListener(each, listener -> listener.received(message.content())));
+            forEachPatternMatch(
+                    message.channel(),
+                    (pattern, subscriber) -> subscriber.receive(SubscriptionType.PATTERN, pattern, message));
+        }
+    }
+
+    private void forEachPatternMatch(byte[] channel, BiConsumer<ByteBuffer, Subscriber> action) {
+        patterns.forEach((name, pattern) -> {
+            if (pattern.matches(channel)) {
+                of(SubscriptionType.PATTERN)
+                        .getOrDefault(name, Set.of())
+                        .forEach(subscriber -> action.accept(name, subscriber));
+            }
+        });
+    }
+
+    /**
+     * Publishes {@code +switch-master} after a leader change, for Redis Sentinel clients.
+     *
+     * @param before the previous leader's address; null if no leader was known
+     * @param now the new leader's address
+     */
+    public void announceLeader(@Nullable HostPort before, HostPort now) {
+        HostPort from = before == null ? now : before;
+        String text =
+                SENTINEL_MASTER_NAME + " " + from.host() + " " + from.port() + " " + now.host() + " " + now.port();
+        send(new PublishedMessage(
+                "+switch-master".getBytes(StandardCharsets.US_ASCII), text.getBytes(StandardCharsets.UTF_8), false));
+    }
+
+    /** Records that all commands of an entry have run. */
+    public void applied(long index) {
+        publishedInEntry = 0;
+        if (index > deliveredIndex) {
+            deliveredIndex = index;
+            deliveredInEntry = 0;
+        }
+    }
+
+    /**
+     * Handles the restoration of a snapshot. If the snapshot skips entries, their messages are unknown on this node, so
+     * all subscribers are disconnected to show that they have missed messages.
+     *
+     * @param index the index of the last entry that the snapshot covers
+     */
+    public void onStateReplaced(long index) {
+        publishedInEntry = 0;
+        if (index > deliveredIndex) {
+            applied(index);
+            all.values().stream()
+                    .flatMap(names -> names.values().stream())
+                    .flatMap(Set::stream)
+                    .collect(Collectors.toSet())
+                    .forEach(Subscriber::onMessagesMissed);
+            listeners.values().forEach(some -> some.forEach(each -> notifyListener(each, MessageListener::missed)));
+        }
+    }
+
+    /**
+     * Returns how many of this node's subscribers would receive a message on the channel, including pattern
+     * subscribers.
+     */
+    public int count(byte[] channel, boolean sharded) {
+        int[] count = {
+            subscribers(sharded ? SubscriptionType.SHARD : SubscriptionType.CHANNEL, ByteBuffer.wrap(channel))
+        };
+        if (!sharded) {
+            forEachPatternMatch(channel, (pattern, subscriber) -> count[0]++);
+        }
+        return count[0];
+    }
+
+    /** Returns the number of subscribers of exactly this channel or pattern. */
+    public int subscribers(SubscriptionType kind, ByteBuffer name) {
+        return of(kind).getOrDefault(name, Set.of()).size();
+    }
+
+    /** Returns all channels or patterns that have subscribers. */
+    public Collection<ByteBuffer> names(SubscriptionType kind) {
+        return new ArrayList<>(of(kind).keySet());
+    }
+
+    // ---- MONITOR
+
+    public boolean isMonitored() {
+        return !monitors.isEmpty();
+    }
+
+    public void addMonitor(Subscriber monitor) {
+        monitors.add(monitor);
+    }
+
+    public void removeMonitor(Subscriber monitor) {
+        monitors.remove(monitor);
+    }
+
+    /** Sends a line that describes a client's command to all {@code MONITOR} clients. */
+    public void sendToMonitors(String line) {
+        monitors.forEach(monitor -> monitor.receiveMonitorLine(line));
+    }
+}

@@ -1,0 +1,118 @@
+package dev.huck.raft.core.server.queue;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.core.model.entry.SessionTag;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.platform.jvm.LatencyHistogram;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.jvm.SlowLog;
+import dev.huck.raft.core.server.machine.ReplicatedState;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Measures how long each command runs on the state machine, for {@code SLOWLOG}, and how long clients wait for replies,
+ * per command name. Reading the clock is a noticeable part of a short command's cost. So a command's start time is the
+ * previous command's end time, and the clock is read once for all replies that are flushed together. State machine
+ * thread only.
+ */
+public final class CommandLatencyRecorder {
+    /** The metric label for undeclared commands. Names that clients send must not become metric labels. */
+    private static final String OTHER = "other";
+
+    private static final int MAX_BUFFERED = 256;
+
+    private final Map<String, LatencyHistogram> byName;
+    private final ReplicatedState state;
+    private final Environment environment;
+    private final LatencyHistogram[] answered = new LatencyHistogram[MAX_BUFFERED];
+    private final long[] arrivalTimes = new long[MAX_BUFFERED];
+    private int count;
+
+    /** Caches the last lookup, because commands often come in runs of the same name. */
+    private String lastName = "";
+
+    private @Nullable LatencyHistogram lastHistogram;
+
+    private final SlowLog slowLog;
+    /** Whether commands are running back to back, and the time at which the current command started. */
+    private boolean isBusy;
+
+    private long busySince;
+
+    public CommandLatencyRecorder(
+            NodeMetrics metrics, SlowLog slowLog, ReplicatedState state, Environment environment) {
+        this.slowLog = slowLog;
+        this.byName = metrics.commands();
+        this.state = state;
+        this.environment = environment;
+    }
+
+    /** Records that the thread does other work, whose time must not count for the next command. */
+    public void pause() {
+        isBusy = false;
+    }
+
+    /** Records that a command is about to run. */
+    public void begin() {
+        if (!isBusy) {
+            isBusy = true;
+            busySince = environment.nanoTime();
+        }
+    }
+
+    /** Records that a command has run, and adds it to the slow log if it was slow. */
+    public void ran(QueuedOperation operation) {
+        long now = environment.nanoTime();
+        long nanos = now - busySince;
+        busySince = now;
+        if (slowLog.isSlow(nanos)) {
+            Command command = operation.command;
+            if (command != null
+                    && operation.replies.term == 0
+                    && !command.name().equals(SessionTag.ENGINE)) {
+                slowLog.add(command, nanos, environment.wallNanos(), operation.replies);
+            }
+        }
+    }
+
+    /** Records that an operation was answered. Built-in commands and commands forwarded by a follower are ignored. */
+    public void answered(@Nullable QueuedOperation operation) {
+        Command command = operation == null ? null : operation.command;
+        if (operation == null || command == null || operation.replies.term != 0) {
+            return; // A forwarded command is counted by the follower that received it.
+        }
+        answered[count] = histogram(command);
+        arrivalTimes[count] = operation.arrivedAt;
+        if (++count == MAX_BUFFERED) {
+            endBatch();
+        }
+    }
+
+    private LatencyHistogram histogram(Command command) {
+        LatencyHistogram last = lastHistogram;
+        if (last != null && command.name().equals(lastName)) {
+            return last;
+        }
+        LatencyHistogram known = byName.get(command.name());
+        if (known != null) {
+            lastName = command.name();
+            lastHistogram = known;
+            return known;
+        }
+        String name = SessionTag.isTagged(command) ? SessionTag.carried(command).name() : command.name();
+        boolean declared = state.machine().commands().contains(name);
+        return byName.computeIfAbsent(declared ? name : OTHER, any -> NodeMetrics.newFineHistogram());
+    }
+
+    /** Adds the latencies of all answered commands to their histograms, after the replies were flushed. */
+    public void endBatch() {
+        if (count > 0) {
+            long now = environment.nanoTime();
+            for (int i = 0; i < count; i++) {
+                answered[i].add(now - arrivalTimes[i]);
+            }
+            count = 0;
+        }
+    }
+}

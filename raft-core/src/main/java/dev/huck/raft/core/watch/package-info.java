@@ -1,2 +1,0 @@
-/** Monitoring of a node: its events, metrics, status and warnings. */
-package dev.huck.raft.core.watch;

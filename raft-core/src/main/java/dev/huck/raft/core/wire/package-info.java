@@ -1,2 +1,0 @@
-/** Encodes the messages between nodes as bytes, and decodes them. */
-package dev.huck.raft.core.wire;

@@ -1,0 +1,26 @@
+package dev.huck.raft.core.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.huck.raft.core.testing.ServerFixture;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+final class SnapshotSchedulerTest {
+    /**
+     * Otherwise the end of one snapshot would complete requests that were made after the next snapshot was captured.
+     */
+    @Test
+    void onlyOneSnapshotIsTakenAtATime() throws IOException {
+        ServerFixture shell = new ServerFixture();
+        SnapshotScheduler plan = new SnapshotScheduler(Long.MAX_VALUE, shell.machines);
+        shell.commit("inc");
+        plan.take();
+        shell.stage.run();
+        shell.commit("inc");
+        plan.take();
+        shell.stage.run();
+        shell.files.run();
+        assertEquals(1, shell.snapshots.newest().position().index());
+    }
+}

@@ -1,0 +1,239 @@
+package dev.huck.raft.core.platform.jvm;
+
+import static dev.huck.raft.api.Arity.arity;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.core.node.RaftNode;
+import dev.huck.raft.core.platform.env.HeapMeter;
+import dev.huck.raft.core.server.machine.OutOfMemoryWriteGuard;
+import dev.huck.raft.core.testing.ManualEventThread;
+import dev.huck.raft.core.testing.NodeTestEnvironment;
+import java.io.DataInput;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+
+/** Tests that a node whose heap fills up refuses commands that need more memory, before the heap is exhausted. */
+class HeapMonitorTest {
+    private static final long SECOND = 1_000_000_000L;
+    private static final Result OK = new Result.Simple("OK");
+
+    /** A fake heap of a hundred bytes. */
+    private final class FakeHeap implements HeapMeter {
+        private volatile long garbage;
+        private volatile long alive;
+        private int collections;
+        private long pause;
+
+        @Override
+        public long used() {
+            return alive + garbage;
+        }
+
+        @Override
+        public long max() {
+            return 100;
+        }
+
+        @Override
+        public void collect() {
+            garbage = 0;
+            collections++;
+            paused += pause;
+        }
+    }
+
+    private final FakeHeap heap = new FakeHeap();
+    private final ManualEventThread stage = new ManualEventThread();
+    private final HeapMonitor watch = new HeapMonitor(heap, stage, this::now);
+    private long applied;
+    private long paused;
+
+    private long now() {
+        return stage.now() + paused;
+    }
+
+    private boolean isFull() {
+        watch.isFull(applied);
+        stage.run();
+        return watch.isFull(applied);
+    }
+
+    @Test
+    void garbageDoesNotMakeTheHeapCountAsFull() {
+        heap.alive = 20;
+        heap.garbage = 70;
+        assertFalse(isFull());
+        assertEquals(1, heap.collections);
+        heap.garbage = 50;
+        assertFalse(isFull());
+        assertEquals(1, heap.collections, "no collection is needed while usage is low");
+    }
+
+    @Test
+    void liveDataMakesTheHeapCountAsFull() {
+        heap.alive = 76;
+        assertTrue(isFull());
+    }
+
+    @Test
+    void slowCollectionDelaysTheNextOnlyWhileUsageIsModerate() {
+        heap.pause = SECOND;
+        heap.alive = 60;
+        heap.garbage = 30;
+        assertFalse(isFull());
+        heap.alive = 78;
+        assertFalse(isFull());
+        assertEquals(1, heap.collections);
+        heap.alive = 81;
+        assertTrue(isFull());
+    }
+
+    @Test
+    void heapCountsAsFreeWithinASecondAfterDataIsDeleted() {
+        heap.alive = 76;
+        assertTrue(isFull());
+        heap.alive = 60;
+        applied++;
+        stage.advanceTime(SECOND + 1);
+        assertFalse(isFull());
+    }
+
+    @Test
+    void garbageCollectionsAreRareWhileNoEntriesAreApplied() {
+        heap.alive = 76;
+        for (int i = 0; i < 600; i++) {
+            assertTrue(isFull());
+            stage.advanceTime(SECOND / 10);
+        }
+        assertTrue(heap.collections <= 3, () -> heap.collections + " in a minute");
+    }
+
+    /** A state machine without state; only the names and flags of its commands matter. */
+    private static final class FlaggedCommandsMachine implements Machine {
+        private final CommandTable table;
+
+        FlaggedCommandsMachine(boolean declaresFlags) {
+            table = CommandTable.builder()
+                    .write(
+                            "put",
+                            arity(0),
+                            (context, command, reply) -> reply.ok(),
+                            spec -> declaresFlags ? spec.flags("denyoom") : spec)
+                    .write(
+                            "script",
+                            arity(0),
+                            (context, command, reply) -> reply.ok(),
+                            spec -> declaresFlags ? spec.flags("may_grow") : spec)
+                    .write("remove", arity(0), (context, command, reply) -> reply.ok())
+                    .container("box", "Fills and empties a box.")
+                    .write(
+                            "box|fill",
+                            arity(1),
+                            (context, command, reply) -> reply.ok(),
+                            spec -> declaresFlags ? spec.flags("denyoom") : spec)
+                    .write("box|empty", arity(1), (context, command, reply) -> reply.ok())
+                    .read("look", arity(0), (context, command, reply) -> reply.ok())
+                    .build();
+        }
+
+        @Override
+        public CommandTable commands() {
+            return table;
+        }
+
+        @Override
+        public void command(Applier applier, Command command) {
+            table.dispatch(applier, command);
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return Snapshot.disabled();
+        }
+
+        @Override
+        public void restore(DataInput in) {}
+    }
+
+    private static void await(BooleanSupplier condition) throws InterruptedException {
+        long deadline = System.nanoTime() + 20 * SECOND;
+        while (!condition.getAsBoolean()) {
+            assertTrue(System.nanoTime() < deadline, "the condition was not met in time");
+            Thread.sleep(5);
+        }
+    }
+
+    private static Result ask(RaftNode node, String... words) {
+        return node.client()
+                .send(words[0], (Object[]) Arrays.copyOfRange(words, 1, words.length))
+                .toCompletableFuture()
+                .orTimeout(20, TimeUnit.SECONDS)
+                .join();
+    }
+
+    private RaftNode open(boolean declaresFlags) throws InterruptedException {
+        NodeTestEnvironment world = new NodeTestEnvironment(store -> store) {
+            @Override
+            public Optional<HeapMeter> heap() {
+                return Optional.of(heap);
+            }
+        };
+        RaftNode node = RaftNode.open(
+                world,
+                Options.builder().address("127.0.0.1:1").build(),
+                () -> new FlaggedCommandsMachine(declaresFlags));
+        await(() -> ask(node, "put").equals(OK));
+        heap.alive = 80;
+        if (declaresFlags) {
+            await(() -> !ask(node, "put").equals(OK));
+        }
+        return node;
+    }
+
+    @Test
+    void fullHeapRefusesCommandsThatNeedMemoryAndServesTheOthers() throws Exception {
+        try (RaftNode node = open(true)) {
+            assertEquals(new Result.Error(OutOfMemoryWriteGuard.OUT_OF_MEMORY), ask(node, "put"));
+            assertEquals(new Result.Error(OutOfMemoryWriteGuard.OUT_OF_MEMORY), ask(node, "script"));
+            assertEquals(OK, ask(node, "remove"));
+            assertEquals(OK, ask(node, "look"));
+            assertEquals(new Result.Error(OutOfMemoryWriteGuard.OUT_OF_MEMORY), ask(node, "box", "fill"));
+            assertEquals(OK, ask(node, "box", "empty"));
+            heap.alive = 50;
+            await(() -> ask(node, "remove").equals(OK) && ask(node, "put").equals(OK));
+        }
+    }
+
+    @Test
+    void noCommandIsRefusedIfTheStateMachineDeclaresNoMemoryFlags() throws Exception {
+        try (RaftNode node = open(false)) {
+            assertEquals(OK, ask(node, "put"));
+            assertEquals(0, heap.collections);
+        }
+    }
+
+    /**
+     * In a session, the client would take any error other than the node's own as the command's result, and its sequence
+     * number as used.
+     */
+    @Test
+    void fullHeapAnswersASessionCommandWithARetryableBusyError() throws Exception {
+        try (RaftNode node = open(true)) {
+            Result opened = ask(node, "raft", "session", "open");
+            Result refused = ask(node, "raft", "session", "do", "" + opened.asLong(), "1", "1", "put");
+            assertTrue(refused instanceof Result.Error error && error.message().startsWith("BUSY "), refused::toString);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package dev.huck.raft.core.replica.loop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.huck.raft.api.Consistency;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.consensus.Raft;
+import dev.huck.raft.core.consensus.RaftEffect;
+import dev.huck.raft.core.consensus.RaftStateLoader;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.ConsensusLimits;
+import dev.huck.raft.core.model.cluster.HardState;
+import dev.huck.raft.core.platform.jvm.ProcessResources;
+import dev.huck.raft.core.testing.ServerFixture;
+import dev.huck.raft.core.testing.ServerFixture.TestClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+final class ClientRequestProcessorTest {
+    private static final long MILLIS = 1_000_000L;
+
+    private final ServerFixture shell;
+    private final ClientRequestProcessor requests;
+
+    ClientRequestProcessorTest() throws IOException {
+        shell = new ServerFixture();
+        RaftStateLoader initial = new RaftStateLoader(
+                1,
+                new HardState(1, 0),
+                LogPosition.START,
+                Configuration.EMPTY,
+                0,
+                LogPosition.START,
+                ConsensusLimits.DEFAULT);
+        Raft raft = initial.start(ConsensusLimits.DEFAULT, new SplittableRandom(1), shell.stage.now());
+        requests = new ClientRequestProcessor(
+                new ProcessResources(
+                        shell.environment, Options.builder().build(), null, shell.stage, null, null, null, null),
+                shell.stage,
+                raft,
+                shell.machines,
+                () -> {
+                    throw new AssertionError("nobody is refused");
+                },
+                Runnable::run,
+                message -> {});
+    }
+
+    private TestClient reads(long maxStaleMillis) {
+        TestClient client = shell.connect();
+        client.read(ReadOptions.at(Consistency.LOW).maxStale(Duration.ofMillis(maxStaleMillis)), "get");
+        return client;
+    }
+
+    @Test
+    void stalenessIsMeasuredFromTheCommitIndexRequestNotFromItsAnswer() {
+        requests.refresh();
+        shell.stage.advanceTime(300 * MILLIS);
+        requests.readReady(new RaftEffect.ReadReady(-1, 0));
+        assertEquals("", reads(299).received());
+        assertEquals(":0", reads(300).received());
+    }
+
+    @Test
+    void pendingCommitIndexRequestIsNotRepeatedAndKeepsItsStartTime() {
+        requests.refresh();
+        shell.stage.advanceTime(200 * MILLIS);
+        requests.refresh(); // a second reader asks while the first request is pending
+        shell.stage.advanceTime(100 * MILLIS);
+        requests.readReady(new RaftEffect.ReadReady(-1, 0));
+        assertEquals("", reads(299).received());
+        requests.refresh();
+        requests.readReady(new RaftEffect.ReadReady(-2, 0));
+        assertEquals(":0", reads(0).received());
+    }
+}

@@ -1,0 +1,173 @@
+package dev.huck.raft.core.replica.loop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogStore;
+import dev.huck.raft.core.consensus.RaftEffect;
+import dev.huck.raft.core.model.cluster.DataLossCause;
+import dev.huck.raft.core.model.cluster.HardState;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.platform.env.EventThread;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.memory.MemoryLogStore;
+import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.platform.storage.NodeFile;
+import dev.huck.raft.core.platform.storage.NodeRecord;
+import dev.huck.raft.core.testing.DelegatingLogStore;
+import dev.huck.raft.core.testing.ManualEventThread;
+import dev.huck.raft.core.testing.NodeTestEnvironment;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests when the log is synced, using a manually advanced clock. */
+class LogWriterTest {
+    private final ManualEventThread stage = new ManualEventThread();
+    private final List<Long> syncedAfterMillis = new ArrayList<>();
+    private final List<Throwable> failures = new ArrayList<>();
+    private final LogStore store = new DelegatingLogStore(new MemoryLogStore()) {
+        @Override
+        public void append(List<LogEntry> entries) throws IOException {
+            if (isFull) {
+                throw new IOException("planned");
+            }
+            diskBusyNanos += appendNanos;
+            super.append(entries);
+        }
+
+        @Override
+        public void sync() throws IOException {
+            syncedAfterMillis.add(TimeUnit.NANOSECONDS.toMillis(stage.now()));
+            super.sync();
+        }
+    };
+    private final NodeTestEnvironment world = new NodeTestEnvironment(fresh -> store) {
+        @Override
+        public EventThread newThread(String name) {
+            return stage;
+        }
+
+        @Override
+        public long nanoTime() {
+            return stage.now() + diskBusyNanos;
+        }
+    };
+    private final NodeMetrics metrics = new NodeMetrics();
+    /** The nanoseconds for which the simulated disk has blocked the log thread. */
+    private long diskBusyNanos;
+
+    private long appendNanos;
+    private boolean isFull;
+    private long written;
+    private NodeFile file;
+
+    private LogWriter writer(Durability level) throws IOException {
+        NodeRecord record = new NodeRecord(
+                7,
+                "n",
+                9,
+                "host:1",
+                new HardState(1, 9),
+                new Incarnation(1, 2),
+                true,
+                true,
+                false,
+                DataLossCause.NONE,
+                NodeRecord.ALL,
+                "boot",
+                level,
+                Map.of());
+        file = NodeFile.open(world.disk());
+        file.write(record);
+        return new LogWriter(world, store, file, record, event -> {}, failures::add, metrics);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        file.close();
+    }
+
+    private void write(LogWriter writer) {
+        written++;
+        LogEntry entry = new LogEntry(written, 1, LogEntryCodec.noop(0));
+        writer.write(new RaftEffect.Persist(written, null, null, 0, List.of(entry), 0, false));
+        stage.run();
+    }
+
+    private void pass(long millis) {
+        stage.advanceTime(TimeUnit.MILLISECONDS.toNanos(millis));
+    }
+
+    @Test
+    void writesAreSyncedWithinOneSecondAtMediumAndTenSecondsAtLow() throws IOException {
+        for (Durability level : List.of(Durability.MEDIUM, Durability.LOW)) {
+            long wait = level == Durability.MEDIUM ? 1_000 : 10_000;
+            LogWriter writer = writer(level);
+            syncedAfterMillis.clear();
+            long begun = TimeUnit.NANOSECONDS.toMillis(stage.now());
+            write(writer);
+            pass(wait / 2);
+            write(writer);
+            pass(wait / 2 - 1);
+            assertEquals(List.of(), syncedAfterMillis);
+            pass(1);
+            pass(10 * wait);
+            assertEquals(List.of(begun + wait), syncedAfterMillis, "and not again while nothing is written");
+        }
+    }
+
+    @Test
+    void raisingDurabilityReplacesTheSyncTimerOfTheLowerLevel() throws IOException {
+        LogWriter writer = writer(Durability.LOW);
+        write(writer);
+        writer.setDurability(Durability.MEDIUM);
+        write(writer);
+        syncedAfterMillis.clear();
+        pass(1_000);
+        assertEquals(List.of(1_000L), syncedAfterMillis);
+    }
+
+    @Test
+    void appendTimeCountsAsSyncTimeAtDurabilityHigh() throws IOException {
+        LogWriter writer = writer(Durability.HIGH);
+        write(writer);
+        long before = metrics.syncs().nanos();
+        appendNanos = TimeUnit.MILLISECONDS.toNanos(300);
+        write(writer);
+        assertEquals(appendNanos, metrics.syncs().nanos() - before);
+        assertEquals(appendNanos, metrics.get("log_sync_nanos"));
+        appendNanos = 0;
+        write(writer);
+        assertEquals(TimeUnit.MILLISECONDS.toNanos(300), metrics.syncs().nanos(), "each append counts once");
+    }
+
+    @Test
+    void appendTimeDoesNotCountAsSyncTimeBelowDurabilityHigh() throws IOException {
+        LogWriter writer = writer(Durability.LOW);
+        write(writer);
+        long before = metrics.syncs().nanos();
+        appendNanos = TimeUnit.MILLISECONDS.toNanos(300);
+        write(writer);
+        pass(10_000);
+        assertEquals(before, metrics.syncs().nanos());
+    }
+
+    @Test
+    void fullDiskAtDurabilityLowLeavesOnlyUnsyncedEntriesUntrusted() throws IOException {
+        LogWriter writer = writer(Durability.LOW);
+        write(writer);
+        write(writer);
+        pass(10_000);
+        write(writer);
+        isFull = true;
+        write(writer);
+        assertEquals(1, failures.size());
+        assertEquals(2, file.record().trusted());
+    }
+}

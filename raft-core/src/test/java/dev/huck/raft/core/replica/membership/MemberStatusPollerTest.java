@@ -1,0 +1,87 @@
+package dev.huck.raft.core.replica.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.huck.raft.api.MemberReport;
+import dev.huck.raft.api.Role;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.raft.core.model.message.MemberStatusMessage.StatusReply;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.replica.peer.PeerMessenger;
+import dev.huck.raft.core.testing.ManualEventThread;
+import dev.huck.raft.core.testing.TestTransport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Store 1 requests status reports in a cluster of stores 1 and 2. */
+class MemberStatusPollerTest {
+    private static final Map<String, Long> METRICS = Map.of("term", 5L);
+
+    private final ManualEventThread stage = new ManualEventThread();
+    private final List<String> asked = new ArrayList<>();
+    private final PeerMessenger peers = new PeerMessenger(
+            1,
+            new Incarnation(1, 1),
+            "host:1",
+            new TestTransport((address, frame) -> asked.add(address)),
+            1,
+            new NodeMetrics());
+    private final MemberStatusPoller poller = new MemberStatusPoller(stage, peers, 1, () -> METRICS, 0);
+    private final Configuration configuration = new Configuration(
+            1,
+            Stream.of(1L, 2L)
+                    .map(id -> new Member(
+                            id, "n" + id, "host:" + id, VotingStatus.VOTER, Member.SupportedVersions.CURRENT))
+                    .toList(),
+            Configuration.Settings.DEFAULT);
+
+    private CompletableFuture<Optional<MemberReport>> ask(String address) {
+        CompletableFuture<Optional<MemberReport>> future = new CompletableFuture<>();
+        poller.requestReport(address, configuration, Role.FOLLOWER, future);
+        return future;
+    }
+
+    @Test
+    void nodeReturnsItsOwnReportWithoutSendingAMessage() {
+        assertEquals(
+                Optional.of(new MemberReport(Role.FOLLOWER, METRICS)),
+                ask("host:1").join());
+        assertEquals(List.of(), asked);
+    }
+
+    @Test
+    void reportIsAcceptedOnlyFromTheRequestedMember() {
+        CompletableFuture<Optional<MemberReport>> report = ask("host:2");
+        assertEquals(List.of("host:2"), asked);
+        poller.onAnswer(new StatusReply(1, 3, Role.LEADER), "host:2", true);
+        poller.onAnswer(new StatusReply(1, 2, Role.LEADER), "host:2", false);
+        assertFalse(report.isDone(), "another store's answer, or another cluster's, was taken");
+        poller.onAnswer(new StatusReply(1, 2, Role.LEADER, Map.of("term", 7L)), "host:2", true);
+        assertEquals(Optional.of(new MemberReport(Role.LEADER, Map.of("term", 7L))), report.join());
+    }
+
+    @Test
+    void reportOfSilentMemberIsEmptyAfterTimeout() {
+        CompletableFuture<Optional<MemberReport>> report = ask("host:2");
+        stage.advanceTime(TimeUnit.SECONDS.toNanos(1));
+        assertEquals(Optional.empty(), report.join());
+    }
+
+    @Test
+    void reportRequestForNonMemberFailsWithoutSendingAMessage() {
+        assertThrows(CompletionException.class, () -> ask("host:3").join());
+        assertEquals(List.of(), asked);
+    }
+}

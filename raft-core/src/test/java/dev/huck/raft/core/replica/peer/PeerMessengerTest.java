@@ -1,0 +1,122 @@
+package dev.huck.raft.core.replica.peer;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.Configuration.Settings;
+import dev.huck.raft.core.model.cluster.Member;
+import dev.huck.raft.core.model.cluster.Member.SupportedVersions;
+import dev.huck.raft.core.model.cluster.Member.VotingStatus;
+import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.platform.storage.Incarnation;
+import dev.huck.raft.core.replica.wire.PeerCodec;
+import dev.huck.raft.core.replica.wire.PeerEnvelope;
+import dev.huck.raft.core.testing.TestTransport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** A node remembers the sender addresses of all members, and of a limited number of other nodes. */
+class PeerMessengerTest {
+    private static final int MAX_NON_MEMBERS = 64;
+
+    private final List<String> sentTo = new ArrayList<>();
+    private final NodeMetrics metrics = new NodeMetrics();
+    private final PeerMessenger peers = new PeerMessenger(
+            1, new Incarnation(1, 1), "host:1", new TestTransport((address, frame) -> sentTo.add(address)), 1, metrics);
+
+    private void receiveFrom(long store) {
+        receiveFrom(store, "host:" + store);
+    }
+
+    private void receiveFrom(long store, String address) {
+        RaftMessage message = new RaftMessage.RecoveryQuery(store, 1, 1, 1);
+        peers.received(
+                PeerCodec.encode(new PeerEnvelope(1, 0, 1, address, new Incarnation(1, 1), 0, message)),
+                sender -> {},
+                (envelope, taken) -> {});
+    }
+
+    /** Sets a configuration whose addresses differ from those that the members send from. */
+    private void configure(long index, long... stores) {
+        List<Member> members = LongStream.of(stores)
+                .mapToObj(store ->
+                        new Member(store, "n" + store, "old:" + store, VotingStatus.VOTER, SupportedVersions.CURRENT))
+                .toList();
+        peers.setConfiguration(new Configuration(index, members, Settings.DEFAULT));
+    }
+
+    private List<String> addressesOf(long store) {
+        sentTo.clear();
+        peers.send(new RaftMessage.RecoveryQuery(1, store, 1, 1));
+        return List.copyOf(sentTo);
+    }
+
+    @Test
+    void addressesOfTheMostRecentlyHeardNonMembersAreKept() {
+        LongStream.range(100, 100 + MAX_NON_MEMBERS).forEach(this::receiveFrom);
+        receiveFrom(100);
+        receiveFrom(200);
+        receiveFrom(201);
+        assertEquals("host:100", peers.addressOf(100), "it has spoken since");
+        assertNull(peers.addressOf(101));
+        assertNull(peers.addressOf(102));
+        assertEquals("host:103", peers.addressOf(103));
+        assertEquals("host:201", peers.addressOf(201));
+    }
+
+    @Test
+    void memberAddressesAreKeptHoweverManyNonMembersSend() {
+        configure(1, 1, 2, 3);
+        receiveFrom(2);
+        LongStream.range(100, 1000).forEach(this::receiveFrom);
+        assertEquals(List.of("old:2", "host:2"), addressesOf(2));
+        assertEquals(List.of("host:" + (1000 - MAX_NON_MEMBERS)), addressesOf(1000 - MAX_NON_MEMBERS));
+        assertEquals(List.of(), addressesOf(1000 - MAX_NON_MEMBERS - 1));
+    }
+
+    @Test
+    void removedMemberCountsTowardsTheLimitForNonMembers() {
+        configure(1, 1, 2, 3);
+        receiveFrom(2);
+        LongStream.range(100, 100 + MAX_NON_MEMBERS).forEach(this::receiveFrom);
+        configure(2, 1, 3);
+        assertEquals(List.of(), addressesOf(2));
+        assertEquals("host:100", peers.addressOf(100));
+    }
+
+    @Test
+    void overlongSenderAddressIsRefused() {
+        receiveFrom(2, "h".repeat(300));
+        receiveFrom(3, "h".repeat(301));
+        assertEquals("h".repeat(300), peers.addressOf(2));
+        assertNull(peers.addressOf(3));
+        assertEquals(1, metrics.get("received_query"));
+    }
+
+    /**
+     * The transport uses the sender's address to find the peer, and closes connections whose frames are meant for
+     * another node.
+     */
+    @Test
+    void transportLearnsTheSenderAndWhetherAFrameIsForAnotherNode() {
+        List<String> senders = new ArrayList<>();
+        assertTrue(peers.received(frame(1, 1), senders::add, (envelope, taken) -> {}));
+        assertFalse(peers.received(frame(1, 2), senders::add, (envelope, taken) -> {}), "another directory");
+        assertFalse(peers.received(frame(2, 1), senders::add, (envelope, taken) -> {}), "another cluster");
+        assertTrue(
+                peers.received(new byte[9], senders::add, (envelope, taken) -> {}),
+                "the receiver of an invalid frame is unknown");
+        assertEquals(List.of("host:7"), senders);
+    }
+
+    private static byte[] frame(long cluster, long receiver) {
+        RaftMessage message = new RaftMessage.RecoveryQuery(7, receiver, 1, 1);
+        return PeerCodec.encode(new PeerEnvelope(cluster, 0, receiver, "host:7", new Incarnation(1, 1), 0, message));
+    }
+}

@@ -1,0 +1,137 @@
+package dev.huck.raft.core.replica.proposal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Role;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.consensus.Raft;
+import dev.huck.raft.core.consensus.RaftEffect;
+import dev.huck.raft.core.consensus.RaftEvent;
+import dev.huck.raft.core.consensus.RaftStateLoader;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.core.model.cluster.ConsensusLimits;
+import dev.huck.raft.core.model.cluster.HardState;
+import dev.huck.raft.core.model.cluster.Member;
+import java.util.List;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+final class GroupCommitTest {
+    private static final long MILLIS = 1_000_000L;
+    private static final Member SELF =
+            new Member(1, "n1", "127.0.0.1:1", Member.VotingStatus.VOTER, Member.SupportedVersions.CURRENT);
+
+    private long now;
+    private final Raft raft = new RaftStateLoader(
+                    1,
+                    new HardState(1, 0),
+                    LogPosition.START,
+                    new Configuration(0, List.of(SELF), Configuration.Settings.DEFAULT),
+                    0,
+                    LogPosition.START,
+                    ConsensusLimits.DEFAULT)
+            .start(ConsensusLimits.DEFAULT, new SplittableRandom(1), now);
+    private final GroupCommit group = new GroupCommit(raft);
+
+    GroupCommitTest() {
+        now = raft.deadline();
+        raft.step(now, new RaftEvent.Tick());
+        persistAll();
+        persistAll();
+        assertEquals(Role.LEADER, raft.role());
+        assertEquals(raft.last().index(), raft.commitIndex());
+    }
+
+    /** Completes all disk writes that the consensus core has requested. */
+    private void persistAll() {
+        for (RaftEffect effect : raft.effects()) {
+            if (effect instanceof RaftEffect.Persist persist) {
+                raft.step(now, new RaftEvent.Persisted(persist.sequence()));
+            }
+        }
+    }
+
+    private void propose(int commands) {
+        raft.step(now, new RaftEvent.Propose(1, List.of(Command.of("x")), 0, 0));
+        group.onProposed(commands, now);
+    }
+
+    private void commit(long millisLater, int waiting) {
+        now += millisLater * MILLIS;
+        persistAll();
+        group.checkCommitted(waiting, now);
+    }
+
+    @Test
+    void commandsArrivingWhileAnEntryIsInFlightWaitForItsCommit() {
+        assertFalse(group.waitsForCommit(now, now));
+        propose(1);
+        assertTrue(group.waitsForCommit(now, now));
+        commit(1, 1);
+        assertFalse(group.waitsForCommit(now, now));
+    }
+
+    @Test
+    void commandsWaitForACommitAtMostOneHeartbeatInterval() {
+        propose(1);
+        long heartbeat = Configuration.Settings.DEFAULT.heartbeatNanos();
+        assertTrue(group.waitsForCommit(now, now + heartbeat - 1));
+        assertFalse(group.waitsForCommit(now, now + heartbeat));
+    }
+
+    @Test
+    void nextEntryWaitsForAnsweredClientsAsLongAsTheLastCommitTook() {
+        propose(8);
+        commit(3, 5);
+        assertEquals(3 * MILLIS, group.remainingClientWaitNanos(5, now));
+        assertEquals(0, group.remainingClientWaitNanos(5, now + 3 * MILLIS));
+        assertEquals(3 * MILLIS, group.remainingClientWaitNanos(11, now));
+        assertEquals(0, group.remainingClientWaitNanos(12, now), "seven of eight are back");
+    }
+
+    @Test
+    void slowCommitDelaysNextEntryByAtMostATenthOfAHeartbeat() {
+        propose(8);
+        commit(3_000, 0);
+        assertEquals(10 * MILLIS, group.remainingClientWaitNanos(1, now));
+    }
+
+    @Test
+    void singleClientNeverWaitsForOtherClients() {
+        propose(1);
+        commit(3, 0);
+        assertEquals(0, group.remainingClientWaitNanos(1, now));
+    }
+
+    @Test
+    void commandAfterAnIdlePeriodDoesNotWaitForOtherClients() {
+        propose(8);
+        commit(3, 0);
+        now += 1_000 * MILLIS;
+        group.checkCommitted(0, now);
+        assertTrue(group.remainingClientWaitNanos(1, now) <= 0);
+    }
+
+    @Test
+    void commandsWakeTheLoopDuringACommitOnlyWhenTheNextEntryIsFull() {
+        assertEquals(0, group.commandsBeforeWakeup(0, 100, now), "an entry leaves at once");
+        propose(8);
+        assertEquals(99, group.commandsBeforeWakeup(0, 100, now));
+        assertEquals(39, group.commandsBeforeWakeup(60, 100, now));
+        long heartbeat = Configuration.Settings.DEFAULT.heartbeatNanos();
+        assertEquals(0, group.commandsBeforeWakeup(0, 100, now + heartbeat), "something is wrong with that entry");
+    }
+
+    @Test
+    void returningClientsWakeTheLoopOnlyWhenEnoughHaveSent() {
+        propose(8);
+        commit(3, 5);
+        assertEquals(6, group.commandsBeforeWakeup(5, 100, now), "the twelfth");
+        assertEquals(
+                0, group.commandsBeforeWakeup(0, 100, now), "the first command must wake the loop to start the timer");
+        assertEquals(0, group.commandsBeforeWakeup(5, 100, now + 3 * MILLIS));
+    }
+}

@@ -1,0 +1,95 @@
+package dev.huck.raft.core.replica.proposal;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.core.engine.ClientRequest;
+import dev.huck.raft.core.model.entry.CommandOrigin;
+import dev.huck.raft.core.model.entry.LogEntryCodec;
+import dev.huck.raft.core.testing.ManualEventThread;
+import dev.huck.raft.core.testing.ServerFixture;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class LargeEntryEncoderTest {
+    private final ManualEventThread files = new ManualEventThread();
+    private final ManualEventThread loop = new ManualEventThread();
+    private final List<ClientRequest> writes;
+    private final List<byte[]> admitted = new ArrayList<>();
+    private final LargeEntryEncoder entries = new LargeEntryEncoder(() -> files, loop::execute, this::admit);
+    private List<CommandOrigin> origins = List.of();
+
+    LargeEntryEncoderTest() throws IOException {
+        ServerFixture shell = new ServerFixture();
+        shell.connect().send("needwrite a", "needwrite b");
+        writes = new ArrayList<>(shell.loop.submitted);
+    }
+
+    /** Imitates the event loop: proposes the first write as soon as its entry is encoded. */
+    private void admit() {
+        while (!writes.isEmpty()) {
+            byte[] entry = entries.take(List.of(writes.get(0)), List.of(command(writes.get(0))), origins, false);
+            if (entry == null) {
+                return;
+            }
+            admitted.add(entry);
+            writes.remove(0);
+        }
+    }
+
+    private static Command command(ClientRequest write) {
+        return write.command();
+    }
+
+    @Test
+    void entriesAreEncodedOffTheLoopOneAtATimeAndInOrder() {
+        List<Command> commands =
+                writes.stream().map(LargeEntryEncoderTest::command).toList();
+        admit();
+        admit();
+        loop.run();
+        assertEquals(List.of(), admitted, "the loop has written it");
+        assertEquals(1, files.wakeUps);
+        for (Command command : commands) {
+            files.run();
+            loop.run();
+            assertArrayEquals(LogEntryCodec.commands(0, 0, List.of(command)), admitted.get(admitted.size() - 1));
+        }
+        assertEquals(2, admitted.size());
+    }
+
+    @Test
+    void entryOfAWriteThatWasAnsweredMeanwhileIsDropped() {
+        admit();
+        ClientRequest second = writes.get(1);
+        writes.remove(0);
+        files.run();
+        loop.run();
+        assertNull(admitted.isEmpty() ? null : admitted.get(0));
+        assertSame(second, writes.get(0));
+        files.run();
+        loop.run();
+        assertEquals("b", LogEntryCodec.commands(admitted.get(0)).get(0).string(0));
+    }
+
+    @Test
+    void entryIsEncodedAgainWhenAMemberThatCanNotReadItJoins() {
+        writes.remove(1);
+        Command command = command(writes.get(0));
+        origins = List.of(new CommandOrigin(1, 2));
+        admit();
+        files.run();
+        origins = List.of(); // A member of an older version, which can't read origins, has joined.
+        loop.run();
+        assertEquals(List.of(), admitted);
+        files.run();
+        loop.run();
+        assertEquals(1, admitted.size());
+        assertArrayEquals(LogEntryCodec.commands(0, 0, List.of(command)), admitted.get(0));
+    }
+}

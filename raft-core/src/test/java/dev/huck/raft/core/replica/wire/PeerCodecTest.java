@@ -1,0 +1,220 @@
+package dev.huck.raft.core.replica.wire;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.model.message.BootstrapAnnouncement;
+import dev.huck.raft.core.model.message.DigestMessage;
+import dev.huck.raft.core.model.message.ForwardingMessage;
+import dev.huck.raft.core.model.message.JoinMessage.ConfirmJoin;
+import dev.huck.raft.core.model.message.JoinMessage.JoinRequest;
+import dev.huck.raft.core.model.message.MemberStatusMessage;
+import dev.huck.raft.core.model.message.PeerMessage;
+import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.model.message.RaftMessage.Append;
+import dev.huck.raft.core.model.message.RaftMessage.AppendReply;
+import dev.huck.raft.core.model.message.RaftMessage.InstallSnapshot;
+import dev.huck.raft.core.model.message.RaftMessage.ServeChunk;
+import dev.huck.raft.core.model.message.RaftMessage.TimeoutNow;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class PeerCodecTest {
+    private static final PeerEnvelope SMALL = SampleMessages.envelope(new TimeoutNow(1, -2, 3));
+
+    static List<PeerMessage> messages() {
+        return SampleMessages.messages();
+    }
+
+    @ParameterizedTest
+    @MethodSource("messages")
+    void messageReadsBackAsItWasWritten(PeerMessage message) throws MalformedFrameException {
+        PeerEnvelope envelope = SampleMessages.envelope(message);
+        PeerEnvelope read = PeerCodec.decode(PeerCodec.encode(envelope));
+        assertEquals(SampleMessages.describe(envelope), SampleMessages.describe(read));
+    }
+
+    @Test
+    void everyKindOfMessageIsAmongTheSamples() {
+        Set<String> sampled = messages().stream()
+                .map(message -> message.getClass().getName())
+                .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> there =
+                records(PeerMessage.class).map(Class::getName).collect(Collectors.toCollection(TreeSet::new));
+        assertEquals(there, sampled);
+    }
+
+    private static Stream<Class<?>> records(Class<?> type) {
+        return type.isSealed()
+                ? Arrays.stream(type.getPermittedSubclasses()).flatMap(PeerCodecTest::records)
+                : Stream.of(type);
+    }
+
+    @Test
+    void longEntryIsEncodedAsASeparateBufferWithoutCopying() throws MalformedFrameException {
+        byte[] payload = new byte[FrameWriter.ZERO_COPY_BYTES];
+        Arrays.fill(payload, (byte) 7);
+        List<LogEntry> entries =
+                List.of(new LogEntry(1, 1, new byte[9]), new LogEntry(2, 1, payload), new LogEntry(3, 1, new byte[8]));
+        PeerEnvelope envelope = SampleMessages.envelope(new Append(1, -2, 3, 4, 5, LogPosition.START, entries, 6));
+        List<ByteBuffer> parts = PeerCodec.encodeInParts(envelope);
+        assertEquals(3, parts.size());
+        assertSame(payload, parts.get(1).array());
+        PeerEnvelope read = PeerCodec.decode(PeerCodec.encode(envelope));
+        assertEquals(SampleMessages.describe(envelope), SampleMessages.describe(read));
+    }
+
+    /** Any change of this layout breaks the communication between two versions in a running cluster. */
+    @Test
+    void layoutOfFrameIsPinned() {
+        assertEquals(
+                "0001" + "1122334455667788" + "0000000000000009"
+                        + "fffffffffffffffe" // version, cluster, group, receiver
+                        + "0000000e" + "3132372e302e302e313a37343831" // sender's address
+                        + "000000000000000c" + "fffffffffffffff3" + "000000000000000e" // incarnation, run, heard
+                        + "09" + "0000000000000001" + "fffffffffffffffe" + "0000000000000003" // type, from, to, term
+                        + "fe5be0ad", // CRC32C
+                HexFormat.of().formatHex(PeerCodec.encode(SMALL)));
+    }
+
+    @Test
+    void damagedFrameIsRejectedByItsChecksum() {
+        byte[] frame = PeerCodec.encode(SMALL);
+        frame[20] ^= 1;
+        assertEquals("bad checksum over 93 bytes", reason(frame));
+    }
+
+    @Test
+    void messageIsEncodedInTheOldestProtocolVersionThatCanExpressIt() throws MalformedFrameException {
+        for (PeerMessage message : SampleMessages.messages()) {
+            boolean two = message instanceof ServeChunk
+                    || message instanceof RaftMessage.ChunkUnavailable
+                    || message instanceof RaftMessage.FetchEntries
+                    || message instanceof RaftMessage.FetchEntriesReply
+                    || (message instanceof InstallSnapshot install && install.leader() != install.from())
+                    || (message instanceof Append append && append.applied() != null)
+                    || (message instanceof AppendReply reply && reply.applied() != null)
+                    || (message instanceof JoinRequest request && request.readmit());
+            boolean three = message instanceof BootstrapAnnouncement
+                    || message instanceof ConfirmJoin
+                    || (message instanceof JoinRequest request
+                            && !request.basis().equals(LogPosition.START))
+                    || (message instanceof ForwardingMessage.CommandBatch commands
+                            && commands.items().get(0).rank() != 0)
+                    || message instanceof ForwardingMessage.ClientDisconnected
+                    || message instanceof ForwardingMessage.OutstandingCommands
+                    || (message instanceof MemberStatusMessage.StatusRequest question && question.detailed())
+                    || (message instanceof MemberStatusMessage.StatusReply answer
+                            && !answer.statistics().isEmpty())
+                    || (message instanceof DigestMessage.DigestReport report && report.wallNanos() != 0);
+            byte[] frame = PeerCodec.encode(SampleMessages.envelope(message));
+            int version = three ? 3 : two ? 2 : 1;
+            assertEquals(version, frame[1], message.toString());
+            if (version > 1) {
+                assertEquals(
+                        "protocol version " + version + " unknown; this node speaks 1",
+                        assertThrows(MalformedFrameException.class, () -> PeerCodec.decode(frame, 1))
+                                .getMessage());
+            } else {
+                assertArrayEquals(frame, PeerCodec.encode(PeerCodec.decode(frame, 1)));
+            }
+        }
+    }
+
+    /**
+     * Protocol versions 1 and 2 are released. A new message type needs a newer version, or older nodes would treat it
+     * as damage.
+     */
+    @Test
+    void noMessageTypeIsAddedToTheFirstTwoProtocolVersions() {
+        Set<Class<?>> kinds = messages().stream()
+                .filter(message -> MessageDecoder.version(message) <= 2)
+                .map(Object::getClass)
+                .collect(Collectors.toSet());
+        assertEquals(32, kinds.size(), kinds::toString);
+    }
+
+    @Test
+    void errorForANewerProtocolVersionNamesTheVersion() {
+        byte[] frame = PeerCodec.encode(SMALL);
+        frame[1] = PeerCodec.NEWEST + 1;
+        assertEquals("protocol version 4 unknown; this node speaks 1..3", reason(withValidChecksum(frame)));
+    }
+
+    @Test
+    void errorForAnUnknownMessageTypeNamesTheType() {
+        byte[] frame = PeerCodec.encode(SMALL);
+        frame[26 + 4 + 14 + 24] = 99;
+        assertEquals("message type 99 unknown", reason(withValidChecksum(frame)));
+    }
+
+    @Test
+    void errorForATruncatedFrameNamesTheMissingBytes() {
+        byte[] frame = PeerCodec.encode(SMALL);
+        assertEquals(
+                "cut off: 8 bytes wanted, 7 left", reason(withValidChecksum(Arrays.copyOf(frame, frame.length - 1))));
+    }
+
+    @Test
+    void frameWithBytesAfterItsMessageIsRefused() {
+        byte[] frame = PeerCodec.encode(SMALL);
+        assertEquals(
+                "nonsense: 3 bytes after the message",
+                reason(withValidChecksum(Arrays.copyOf(frame, frame.length + 3))));
+    }
+
+    @Test
+    void emptyFrameIsRefused() {
+        assertEquals("cut off: 0 bytes are no frame", reason(new byte[0]));
+    }
+
+    @Test
+    void entryCountLargerThanTheFrameIsRefused() {
+        byte[] frame =
+                PeerCodec.encode(SampleMessages.envelope(new Append(1, -2, 3, 4, 5, LogPosition.START, List.of(), 6)));
+        ByteBuffer.wrap(frame).putInt(frame.length - 8, Integer.MAX_VALUE);
+        assertEquals("nonsense: 2147483647 entries after index 0 in 0 bytes", reason(withValidChecksum(frame)));
+    }
+
+    @Test
+    void textLengthLargerThanTheFrameIsRefused() {
+        byte[] frame = PeerCodec.encode(SMALL);
+        ByteBuffer.wrap(frame).putInt(26, Integer.MAX_VALUE);
+        assertEquals("cut off: 2147483647 bytes wanted, 63 left", reason(withValidChecksum(frame)));
+    }
+
+    @Test
+    void appendWithNonConsecutiveEntriesIsNotEncoded() {
+        List<LogEntry> entries = List.of(new LogEntry(7, 1, new byte[0]));
+        Append append = new Append(1, -2, 3, 4, 5, new LogPosition(5, 1), entries, 6);
+        assertThrows(IllegalArgumentException.class, () -> PeerCodec.encode(SampleMessages.envelope(append)));
+    }
+
+    private static String reason(byte[] frame) {
+        return assertThrows(MalformedFrameException.class, () -> PeerCodec.decode(frame))
+                .getMessage();
+    }
+
+    /** Replaces the frame's checksum by the correct one for its current content. */
+    static byte[] withValidChecksum(byte[] frame) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(frame, 0, frame.length - 4);
+        return ByteBuffer.wrap(frame)
+                .putInt(frame.length - 4, (int) checksum.getValue())
+                .array();
+    }
+}

@@ -1,0 +1,74 @@
+package dev.huck.raft.core.server.command;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.huck.raft.api.HuckException;
+import dev.huck.raft.core.testing.ServerFixture;
+import java.io.IOException;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** {@code SAVE} guarantees a snapshot of all entries applied before it, but not of later entries. */
+final class SnapshotCommandsTest {
+    private ServerFixture shell;
+    private ServerFixture.TestClient client;
+
+    @BeforeEach
+    void connect() throws IOException {
+        shell = new ServerFixture();
+        client = shell.connect();
+    }
+
+    private void write() {
+        shell.loop.appliedIndex = shell.commit("inc").index();
+        shell.stage.run();
+    }
+
+    private void capture() {
+        shell.machines.takeSnapshot();
+        shell.stage.run();
+    }
+
+    private void store() {
+        shell.files.run();
+    }
+
+    @Test
+    void saveTakesASecondSnapshotIfTheFirstBeganBeforeTheLastWrite() {
+        write();
+        capture();
+        write();
+        assertEquals("", client.send("SAVE").received());
+        store();
+        shell.loop.request.complete(null);
+        assertEquals("", client.received());
+
+        capture();
+        store();
+        shell.loop.request.complete(null);
+        assertEquals("+OK", client.received());
+        assertEquals(2, shell.snapshots.newest().position().index());
+    }
+
+    @Test
+    void saveSucceedsWithUpToDateSnapshotDespiteALaterWrite() {
+        write();
+        capture();
+        store();
+        assertEquals("", client.send("SAVE").received());
+        write();
+        shell.loop.request.completeExceptionally(new HuckException.Rejected("ERR Nothing new to snapshot"));
+        assertEquals("+OK", client.received());
+    }
+
+    @Test
+    void saveReturnsAnErrorIfTheSnapshotFails() {
+        write();
+        capture();
+        store();
+        write();
+        assertEquals("", client.send("SAVE").received());
+        shell.loop.request.completeExceptionally(new HuckException.Rejected("ERR the disk is full"));
+        assertEquals("-ERR the disk is full", client.received());
+    }
+}

@@ -1,0 +1,66 @@
+package dev.huck.raft.core.server.divergence;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.huck.raft.core.platform.storage.SnapshotStore.SnapshotInfo;
+import dev.huck.raft.core.testing.ServerFixture;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests that a diverged node discards its own snapshots, but never a snapshot that it has received from another node.
+ */
+final class StateMachineRebuilderTest {
+    private static final long BACK_OFF = TimeUnit.SECONDS.toNanos(1);
+
+    /** Returns a node that has applied some entries and has captured a snapshot that is not written yet. */
+    private static ServerFixture capturing(int entries) throws IOException {
+        ServerFixture shell = new ServerFixture();
+        for (int i = 0; i < entries; i++) {
+            shell.commit("inc");
+        }
+        shell.machines.takeSnapshot();
+        shell.stage.run();
+        return shell;
+    }
+
+    private static void receiveSnapshot(ServerFixture shell, int entries) throws IOException {
+        ServerFixture leader = capturing(entries);
+        leader.files.run();
+        SnapshotInfo sent = leader.snapshots.newest();
+        byte[] bytes = leader.snapshots.read(sent, 0, (int) sent.length());
+        shell.snapshots.receive(sent.position(), sent.length(), 0, bytes);
+    }
+
+    private static void assertRebuiltFrom(long index, ServerFixture shell) {
+        shell.stage.advanceTime(BACK_OFF);
+        assertEquals(
+                List.of(index),
+                shell.snapshots.all().stream()
+                        .map(info -> info.position().index())
+                        .toList());
+        assertEquals(index, shell.machines.appliedIndex());
+    }
+
+    @Test
+    void snapshotReceivedBeforeDivergenceIsHandledIsKept() throws IOException {
+        ServerFixture shell = capturing(2);
+        shell.files.run();
+        shell.machines.onLocalDivergence(1, 0, false);
+        receiveSnapshot(shell, 5);
+        shell.stage.run();
+        assertRebuiltFrom(5, shell);
+    }
+
+    @Test
+    void rebuildKeepsReceivedSnapshotButDiscardsOwnSnapshotInProgress() throws IOException {
+        ServerFixture shell = capturing(2);
+        shell.machines.onLocalDivergence(1, 0, false);
+        shell.stage.run();
+        shell.files.run();
+        receiveSnapshot(shell, 5);
+        assertRebuiltFrom(5, shell);
+    }
+}

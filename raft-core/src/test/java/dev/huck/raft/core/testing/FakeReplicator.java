@@ -1,0 +1,236 @@
+package dev.huck.raft.core.testing;
+
+import dev.huck.raft.api.ConfigurationInfo;
+import dev.huck.raft.api.MemberInfo;
+import dev.huck.raft.api.MembershipChange;
+import dev.huck.raft.api.NodeStatus;
+import dev.huck.raft.api.Role;
+import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.api.Voting;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.engine.ClientRequest;
+import dev.huck.raft.core.engine.ClusterAdmin;
+import dev.huck.raft.core.engine.Replicator;
+import dev.huck.raft.core.engine.StateDivergence;
+import dev.huck.raft.core.platform.jvm.NodeMetrics;
+import dev.huck.raft.core.server.queue.QueuedOperation;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** A replicator that only records its calls, so that the test can play the consensus core. */
+public final class FakeReplicator implements Replicator, ClusterAdmin {
+    /** The operations that were submitted and not yet taken by the test. */
+    public final List<QueuedOperation> submitted = new ArrayList<>();
+    /** The calls that this replicator received, as text, in order. */
+    public final List<String> calls = new ArrayList<>();
+    /** The result of the last administrative request, which the test completes. */
+    public CompletableFuture<Object> request = new CompletableFuture<>();
+
+    public final NodeMetrics counted = new NodeMetrics();
+
+    /** The applied index that {@link #status} reports. */
+    public long appliedIndex = 10;
+
+    public boolean leaseValid = true;
+    public boolean forwards;
+    /** The first term in which this node is leader, unless it forwards commands. */
+    public long leadsSince;
+    /** The result of a member status poll, and the number of polls so far. */
+    public CompletableFuture<List<Map.Entry<String, String>>> states = CompletableFuture.completedFuture(
+            List.of(Map.entry("127.0.0.1:7481", "Leader"), Map.entry("127.0.0.1:7482", "Follower")));
+
+    public int statusPolls;
+    public final Set<Long> silent = new HashSet<>();
+    public Role role = Role.LEADER;
+    public boolean stopping;
+    public Optional<String> leader = Optional.of("127.0.0.1:7481");
+    public long leaderPatience;
+
+    private final Consumer<List<QueuedOperation>> submissionHandler;
+
+    /** Creates a replicator that passes submitted operations to the consumer, or keeps them if the consumer is null. */
+    FakeReplicator(Consumer<List<QueuedOperation>> submissionHandler) {
+        this.submissionHandler = submissionHandler == null ? submitted::addAll : submissionHandler;
+    }
+
+    @Override
+    public void submit(List<? extends ClientRequest> requests) {
+        submissionHandler.accept(
+                requests.stream().map(QueuedOperation.class::cast).toList());
+    }
+
+    /** Removes and returns the oldest submitted operation. */
+    public QueuedOperation take() {
+        return submitted.remove(0);
+    }
+
+    @Override
+    public void onClientLeft(ClientRequest request) {
+        calls.add("abandoned " + request.command());
+    }
+
+    @Override
+    public boolean isLeaseValid(long term) {
+        return leaseValid;
+    }
+
+    @Override
+    public boolean isStopping() {
+        return stopping;
+    }
+
+    @Override
+    public boolean isLeader() {
+        return !forwards;
+    }
+
+    @Override
+    public boolean ownsAllBlockedCommands(long term) {
+        return isLeader() && term >= leadsSince;
+    }
+
+    @Override
+    public boolean forwards() {
+        return forwards;
+    }
+
+    @Override
+    public long leaderWaitNanos() {
+        return leaderPatience;
+    }
+
+    @Override
+    public long commitIndexTimeoutNanos() {
+        return 600_000_000L;
+    }
+
+    @Override
+    public void requestCommitIndex() {
+        calls.add("refresh");
+    }
+
+    @Override
+    public void applied(long index) {
+        calls.add("applied " + index);
+    }
+
+    @Override
+    public void machineFailed(Throwable cause, long index) {
+        calls.add("failed " + index + " " + cause.getMessage());
+    }
+
+    @Override
+    public void machineDistrusted() {
+        calls.add("distrusted");
+    }
+
+    @Override
+    public void machineRestarted(long appliedIndex, long restored) {
+        calls.add("restarted " + appliedIndex);
+    }
+
+    @Override
+    public Map<String, Long> metrics() {
+        return counted.all();
+    }
+
+    @Override
+    public void diverged(StateDivergence finding, boolean again) {
+        calls.add("diverged at " + finding.index() + (again ? " again" : ""));
+    }
+
+    @Override
+    public void snapshotSaved(LogPosition position) {
+        calls.add("saved " + position.index());
+    }
+
+    @Override
+    public void snapshotAbandoned(String reason) {
+        calls.add("abandoned: " + reason);
+    }
+
+    private <T> CompletionStage<T> requested(String what) {
+        calls.add(what);
+        CompletableFuture<T> stage = new CompletableFuture<>();
+        request = new CompletableFuture<>();
+        request.whenComplete((done, failure) -> {
+            if (failure == null) {
+                stage.complete(null);
+            } else {
+                stage.completeExceptionally(failure);
+            }
+        });
+        return stage;
+    }
+
+    @Override
+    public CompletionStage<Void> changeMembers(MembershipChange change) {
+        List<String> words = new ArrayList<>();
+        change.steps().forEach(step -> words.add((step.kind() + " " + step.member() + " " + step.address()).strip()));
+        change.basis().ifPresent(index -> words.add("if " + index));
+        return requested(String.join("; ", words));
+    }
+
+    @Override
+    public CompletionStage<Void> transferLeadership(String idOrAddress) {
+        return requested(("transfer " + idOrAddress).strip());
+    }
+
+    @Override
+    public CompletionStage<Long> snapshot() {
+        return requested("snapshot");
+    }
+
+    @Override
+    public CompletionStage<Void> shrinkLog() {
+        return requested("shrink");
+    }
+
+    @Override
+    public NodeStatus status() {
+        List<MemberInfo> members = List.of(
+                new MemberInfo(
+                        "one",
+                        1,
+                        "127.0.0.1:7481",
+                        Voting.VOTER,
+                        new VersionRange(1, 2),
+                        VersionRange.ONE,
+                        OptionalLong.of(10)),
+                new MemberInfo(
+                        "two",
+                        2,
+                        "127.0.0.1:7482",
+                        Voting.VOTER,
+                        VersionRange.ONE,
+                        VersionRange.ONE,
+                        OptionalLong.empty()));
+        ConfigurationInfo configuration = new ConfigurationInfo(4, true, false, false, 1, 1);
+        return new NodeStatus("one", 1, 9, role, 3, leader, 12, 11, appliedIndex, 5, members, configuration);
+    }
+
+    @Override
+    public boolean isUnresponsive(long member) {
+        return silent.contains(member);
+    }
+
+    @Override
+    public Map<String, String> stats() {
+        return new TreeMap<>(Map.of("term", "3", "applied_index", "10", "num_peers", "1"));
+    }
+
+    @Override
+    public CompletionStage<List<Map.Entry<String, String>>> peers() {
+        statusPolls++;
+        return states;
+    }
+}

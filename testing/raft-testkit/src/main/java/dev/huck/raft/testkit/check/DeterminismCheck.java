@@ -1,0 +1,98 @@
+package dev.huck.raft.testkit.check;
+
+import dev.huck.raft.api.internal.Texts;
+import dev.huck.raft.core.consensus.invariant.ViolationReporter;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Checks that every replica of a state machine returns the same result for the same command at the same position, and
+ * has the same state afterwards (Raft §5.4.3). The first replica defines the expected result; the check cannot tell
+ * which of two differing replicas is wrong.
+ */
+public final class DeterminismCheck {
+    private static final int MAX_SHOWN_CHARS = 120;
+
+    private final ViolationReporter report;
+    private final Map<Long, FirstResult> results = new HashMap<>();
+    private final Map<Long, FirstState> states = new HashMap<>();
+    private long last;
+
+    private record FirstResult(String replica, String command, String result) {}
+
+    private record FirstState(String replica, byte[] bytes) {}
+
+    public DeterminismCheck(ViolationReporter report) {
+        this.report = report;
+    }
+
+    /** Returns the last position at which any replica applied a command, encoded by {@link AppliedHistory#position}. */
+    public long last() {
+        return last;
+    }
+
+    /**
+     * Compares the result of a command on one replica with the first result at that position.
+     *
+     * @param replica the replica's name
+     * @param position the command's position, encoded by {@link AppliedHistory#position}
+     */
+    public void applied(String replica, long position, String command, String result) {
+        last = Math.max(last, position);
+        FirstResult first = results.putIfAbsent(spread(position), new FirstResult(replica, command, result));
+        if (first != null && !first.result.equals(result)) {
+            report.violated(
+                    "replicas agree",
+                    "at index " + (position >> 16) + " '" + shown(command) + "' gives " + shown(first.result) + " on "
+                            + first.replica + " and " + shown(result) + " on " + replica
+                            + (replica.equals(first.replica) ? " when it is applied again" : ""));
+        }
+    }
+
+    /**
+     * Reports that the state machine has thrown an unexpected exception, so that the client gets an internal error. All
+     * replicas throw alike, so comparing them would not reveal the exception.
+     */
+    public void failed(String command, Throwable thrown) {
+        StackTraceElement[] trace = thrown.getStackTrace();
+        report.violated(
+                "commands do not fail",
+                "'" + shown(command) + "' throws " + thrown + (trace.length == 0 ? "" : " at " + trace[0])
+                        + "; report an invalid command with a CommandException");
+    }
+
+    /**
+     * Compares a replica's serialized state with the first state recorded at that position.
+     *
+     * @param replica the replica's name
+     * @param position the position of the last command in the state; negated if more commands of the same entry may
+     *     follow
+     * @param bytes the serialized state
+     */
+    public void state(String replica, long position, byte[] bytes) {
+        FirstState first = states.putIfAbsent(position, new FirstState(replica, bytes));
+        if (first == null) {
+            return;
+        }
+        int at = Arrays.mismatch(first.bytes, bytes);
+        if (at >= 0) {
+            report.violated(
+                    "replicas agree",
+                    "after index " + (Math.abs(position) >> 16) + " the states of " + first.replica + " and " + replica
+                            + " differ, from byte " + at + " of their snapshots on");
+        }
+    }
+
+    /**
+     * Scrambles a position for use as a hash key, because positions with small indexes and small ordinals would
+     * collide.
+     */
+    private static long spread(long position) {
+        return position * 0x9e3779b97f4a7c15L;
+    }
+
+    private static String shown(String text) {
+        return Texts.shortened(text, MAX_SHOWN_CHARS);
+    }
+}

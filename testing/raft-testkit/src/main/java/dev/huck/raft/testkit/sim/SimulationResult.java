@@ -1,0 +1,23 @@
+package dev.huck.raft.testkit.sim;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result and the statistics of one simulation run.
+ *
+ * @param violation the first violated invariant; null for none
+ * @param events number of events
+ * @param hash a hash of all events
+ * @param virtualNanos the run's duration in virtual time
+ * @param leaders number of terms with a leader
+ * @param operations number of clients' operations that were answered and took effect
+ * @param losses number of power failures that lost written data
+ */
+public record SimulationResult(
+        @Nullable String violation,
+        long events,
+        long hash,
+        long virtualNanos,
+        int leaders,
+        int operations,
+        int losses) {}

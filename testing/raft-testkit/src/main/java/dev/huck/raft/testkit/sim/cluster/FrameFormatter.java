@@ -1,0 +1,48 @@
+package dev.huck.raft.testkit.sim.cluster;
+
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.core.model.message.PeerMessage;
+import dev.huck.raft.core.model.message.RaftMessage;
+import dev.huck.raft.core.replica.wire.MalformedFrameException;
+import dev.huck.raft.core.replica.wire.PeerCodec;
+import java.util.List;
+
+/** Formats a peer frame as readable text for the trace. */
+final class FrameFormatter {
+    private FrameFormatter() {}
+
+    static String describe(byte[] frame) {
+        PeerMessage message;
+        try {
+            message = PeerCodec.decode(frame).message();
+        } catch (MalformedFrameException e) {
+            return "a damaged frame: " + e.getMessage();
+        }
+        if (message instanceof RaftMessage.Append append) {
+            return "Append term " + append.term() + " stream " + append.stream() + " round " + append.round()
+                    + " after "
+                    + text(append.previous().index(), append.previous().term()) + " entries "
+                    + entries(append.entries()) + " commit " + append.commit();
+        }
+        if (message instanceof RaftMessage.InstallSnapshot piece) {
+            return "InstallSnapshot term " + piece.term() + (piece.leader() == piece.from() ? "" : " for the leader")
+                    + " stream " + piece.stream() + " of "
+                    + text(piece.position().index(), piece.position().term()) + " bytes " + piece.offset() + "+"
+                    + piece.bytes().length + " of " + piece.total();
+        }
+        return message.toString();
+    }
+
+    private static String entries(List<LogEntry> entries) {
+        if (entries.isEmpty()) {
+            return "none";
+        }
+        LogEntry first = entries.get(0);
+        LogEntry last = entries.get(entries.size() - 1);
+        return text(first.index(), first.term()) + " to " + text(last.index(), last.term());
+    }
+
+    private static String text(long index, long term) {
+        return index + "@" + term;
+    }
+}

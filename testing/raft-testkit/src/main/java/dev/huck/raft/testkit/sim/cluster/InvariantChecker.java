@@ -1,0 +1,423 @@
+package dev.huck.raft.testkit.sim.cluster;
+
+import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.Role;
+import dev.huck.raft.api.spi.LogEntry;
+import dev.huck.raft.api.spi.LogPosition;
+import dev.huck.raft.core.consensus.invariant.CommitSafetyCheck;
+import dev.huck.raft.core.consensus.invariant.CommittedLog;
+import dev.huck.raft.core.consensus.invariant.CommittedTruncationCheck;
+import dev.huck.raft.core.consensus.invariant.ConsensusView;
+import dev.huck.raft.core.consensus.invariant.ElectionSafety;
+import dev.huck.raft.core.consensus.invariant.LeaderAppendOnly;
+import dev.huck.raft.core.consensus.invariant.LeaderCompleteness;
+import dev.huck.raft.core.consensus.invariant.MembershipChangeCheck;
+import dev.huck.raft.core.consensus.invariant.MonotonicityCheck;
+import dev.huck.raft.core.consensus.invariant.ViolationReporter;
+import dev.huck.raft.core.consensus.invariant.VoteOncePerTerm;
+import dev.huck.raft.core.model.cluster.Configuration;
+import dev.huck.raft.testkit.check.AppliedHistory;
+import dev.huck.raft.testkit.check.ConfigurationSafetyCheck;
+import dev.huck.raft.testkit.check.LeaderStepDownCheck;
+import dev.huck.raft.testkit.check.LeaseSafetyCheck;
+import dev.huck.raft.testkit.check.LogMatchingCheck;
+import dev.huck.raft.testkit.check.ReplicatedTimeCheck;
+import dev.huck.raft.testkit.check.SyncIntervalCheck;
+import dev.huck.raft.testkit.check.VoterCatchUpCheck;
+import dev.huck.raft.testkit.sim.world.SimHost;
+import dev.huck.raft.testkit.sim.world.SimLog;
+import dev.huck.raft.testkit.sim.world.SimProcess;
+import dev.huck.raft.testkit.sim.world.SimWorld;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the invariant checks after every event, on the entries that a node wrote and on the state of its consensus core.
+ */
+public final class InvariantChecker implements SimLog.LogObserver {
+    /**
+     * How far a promoted voter may lag: three minimum election timeouts, for a completed catch-up round, the current
+     * round, and the transmission.
+     */
+    private static final long CATCH_UP_NANOS = 3 * 600_000_000L;
+
+    /**
+     * How long a leader may lead without hearing from a quorum: the minimum election timeout, plus allowances for clock
+     * drift and late timers.
+     */
+    private static final long CONTACT_NANOS = 2_400_000_000L;
+    /**
+     * How long a leader may lead after a quorum's latest messages were sent: the minimum plus the maximum election
+     * timeout, plus allowances.
+     */
+    private static final long CONTACT_SINCE_SEND_NANOS = 3_000_000_000L;
+
+    private final SimWorld world;
+    private final Durability durability;
+    private final long syncWindow;
+    private final boolean leasesHold;
+    private final CommittedLog committed = new CommittedLog();
+    private final ElectionSafety elections;
+    private final LeaderCompleteness completeness;
+    private final CommitSafetyCheck commits;
+    private final CommittedTruncationCheck kept;
+    private final LogMatchingCheck matching;
+    private final ConfigurationSafetyCheck configurations;
+    private final MembershipChangeCheck rules;
+    private final VoterCatchUpCheck caughtUp;
+    private final VoteOncePerTerm votes;
+    private final LeaseSafetyCheck leases;
+    private final AppliedHistory applied;
+    private final Map<Long, SimHost> stores = new HashMap<>();
+    /**
+     * The lost disks by store id. Their entries still count as acknowledged, because the remaining nodes are enough to
+     * preserve them.
+     */
+    private final Map<Long, LostDisk> lost = new HashMap<>();
+
+    /** The checks of each process, by process number. */
+    private final List<@Nullable ProcessChecks> watched = new ArrayList<>();
+
+    /** The contents of a lost disk, including entries that it had lost earlier. */
+    private record LostDisk(SimLog log, long snapshot, List<LogPosition> forgotten, long last) {
+        boolean vouchedFor(long index, long term) {
+            return log.holdsDurably(index, term)
+                    || index <= snapshot
+                    || forgotten.contains(new LogPosition(index, term))
+                    || (!forgotten.isEmpty() && index < forgotten.get(0).index());
+        }
+    }
+
+    /** The checks of one process, and its last known state. */
+    private static final class ProcessChecks {
+        final CachedCoreView core;
+        final MonotonicityCheck progress;
+        final LeaderAppendOnly appendOnly;
+        final SyncIntervalCheck window;
+        final LeaderStepDownCheck contact;
+        final LeaderStepDownCheck contactSinceSend;
+        final ReplicatedTimeCheck time;
+        /** When the process's latest event ended. The state of the core is from that time. */
+        long busyUntil;
+
+        long commit;
+        long base = -1;
+        Configuration configuration = Configuration.EMPTY;
+
+        ProcessChecks(ConsensusView core, ViolationReporter report, String name, long syncWindow) {
+            this.core = new CachedCoreView(core);
+            this.window = new SyncIntervalCheck(report, name, syncWindow);
+            this.contact = new LeaderStepDownCheck(report, CONTACT_NANOS);
+            this.contactSinceSend = new LeaderStepDownCheck(report, CONTACT_SINCE_SEND_NANOS);
+            this.time = new ReplicatedTimeCheck(report);
+            this.progress = new MonotonicityCheck(report);
+            this.appendOnly = new LeaderAppendOnly(report);
+        }
+    }
+
+    /**
+     * Creates the checks of a run.
+     *
+     * @param syncWindow how long an entry may stay unsynced, in nanoseconds; {@link Long#MAX_VALUE} for no limit
+     * @param leasesHold whether clocks are accurate enough for leases
+     */
+    public InvariantChecker(SimWorld world, Durability durability, long syncWindow, boolean leasesHold) {
+        this.world = world;
+        this.leasesHold = leasesHold;
+        this.syncWindow = syncWindow;
+        this.durability = durability;
+        this.elections = new ElectionSafety(world::violated);
+        this.completeness = new LeaderCompleteness(world::violated, committed);
+        this.commits = new CommitSafetyCheck(world::violated, this::holds, committed);
+        this.kept = new CommittedTruncationCheck(world::violated, committed);
+        this.matching = new LogMatchingCheck(world::violated);
+        this.configurations = new ConfigurationSafetyCheck(world::violated, committed);
+        this.rules = new MembershipChangeCheck(world::violated);
+        this.caughtUp = new VoterCatchUpCheck(world::violated, committed, this::last, CATCH_UP_NANOS);
+        this.votes = new VoteOncePerTerm(world::violated);
+        this.leases = new LeaseSafetyCheck(world::violated);
+        this.applied = new AppliedHistory(world::violated, committed);
+    }
+
+    /**
+     * Resets the checks, because the first node lost its entries before syncing them or sending them to another node.
+     */
+    void resetAfterLostBootstrap() {
+        matching.resetAfterLostBootstrap();
+        configurations.resetAfterLostBootstrap();
+    }
+
+    VoteOncePerTerm votes() {
+        return votes;
+    }
+
+    public AppliedHistory applied() {
+        return applied;
+    }
+
+    CommittedLog committed() {
+        return committed;
+    }
+
+    public int leaders() {
+        return elections.leaders();
+    }
+
+    /**
+     * Returns the last index of a store's log, synced or not. Includes lost entries, because the leader can't know that
+     * they are lost.
+     */
+    private long last(long storeId) {
+        SimHost host = stores.get(storeId);
+        if (host == null) {
+            LostDisk gone = lost.get(storeId);
+            return gone == null ? 0 : gone.last();
+        }
+        List<LogPosition> forgotten = host.forgotten();
+        long before =
+                forgotten.isEmpty() ? 0 : forgotten.get(forgotten.size() - 1).index();
+        return Math.max(before, Math.max(host.log().last().index(), host.durableLast()));
+    }
+
+    private boolean holds(long storeId, long index, long term) {
+        SimHost host = stores.get(storeId);
+        if (host != null) {
+            return host.countsAsAcknowledged(index, term, durability == Durability.HIGH);
+        }
+        LostDisk gone = lost.get(storeId);
+        return gone != null && gone.vouchedFor(index, term);
+    }
+
+    /** Returns the host that has this store on its disks. */
+    @Nullable
+    SimHost host(long storeId) {
+        return stores.get(storeId);
+    }
+
+    boolean hasStore(long storeId) {
+        return stores.containsKey(storeId);
+    }
+
+    /** Whether the host with this store is permanently down. */
+    boolean isGone(long storeId) {
+        SimHost host = stores.get(storeId);
+        return host != null && host.isPermanentlyDown();
+    }
+
+    /** The index of the newest configuration that any log ever held. */
+    long newestConfiguration() {
+        return configurations.newest();
+    }
+
+    boolean hasIntactStore(long storeId) {
+        SimHost host = stores.get(storeId);
+        return host != null && !host.isDamaged() && !host.mayHaveLostEntries();
+    }
+
+    /** Records that a host's disks were wiped. */
+    void wiped(SimHost host) {
+        stores.forEach((storeId, of) -> {
+            if (of.equals(host)) {
+                lost.put(storeId, new LostDisk(host.log(), host.durableSnapshot(), host.forgotten(), last(storeId)));
+            }
+        });
+        stores.values().removeIf(host::equals);
+    }
+
+    /** Records that a frame has arrived at a process. */
+    void onFrameReceived(SimProcess process, SimProcess from, long left) {
+        ProcessChecks known = watched(process);
+        ConsensusView sender = from.core();
+        if (known != null && sender != null) {
+            known.contact.heard(sender.storeId(), process.host().monotonic(world.now()));
+            known.contactSinceSend.heard(sender.storeId(), process.host().monotonic(left));
+        }
+    }
+
+    /** Records that a process has resumed after a pause. */
+    void onProcessResumed(SimProcess process) {
+        ProcessChecks known = watched(process);
+        if (known != null) {
+            known.contact.onProcessResumed(process.host().monotonic(world.now()));
+            known.contactSinceSend.onProcessResumed(process.host().monotonic(world.now()));
+        }
+    }
+
+    private @Nullable ProcessChecks watched(SimProcess process) {
+        return process.number() < watched.size() ? watched.get(process.number()) : null;
+    }
+
+    /**
+     * Runs the checks after an event in a process.
+     *
+     * @param mayHaveChangedCore whether the event may have changed the consensus core
+     */
+    // called after every event; a core replaces its configuration object when it changes
+    @SuppressWarnings("ReferenceEquality")
+    void afterEvent(SimProcess process, boolean mayHaveChangedCore) {
+        ConsensusView running = process.core();
+        if (running == null) {
+            return;
+        }
+        ProcessChecks before = watched(process);
+        boolean isFirst = before == null;
+        if (before == null) {
+            before = new ProcessChecks(
+                    running, world::violated, "n" + (process.host().number() + 1), syncWindow);
+            while (watched.size() <= process.number()) {
+                watched.add(null);
+            }
+            watched.set(process.number(), before);
+            if (process.host()
+                    .isReverted()) { // A node restored from an old copy has forgotten its votes, and the other nodes
+                // ignore it.
+                stores.putIfAbsent(running.storeId(), process.host());
+            } else {
+                votes.started(running);
+                stores.put(running.storeId(), process.host());
+            }
+        }
+        CachedCoreView core = before.core;
+        boolean hasCoreChanged = (isFirst || mayHaveChangedCore)
+                && core.refresh(); // Some checks only need to run when the core has changed.
+        if (syncWindow < Long.MAX_VALUE
+                && !process.hasDiskFailed()) { // After a disk error the node stops syncing and shuts down.
+            SimLog log = process.host().log();
+            before.window.observe(
+                    process.host().awakeNanos(world.eventStartNanos()),
+                    log.last().index(),
+                    log.durableLast());
+        }
+        before.busyUntil = world.now();
+        // A node that has stopped, or is stopping after a disk failure, is not checked: its core may still say that it
+        // leads.
+        if (process.gateway() != null && !process.hasDiskFailed()) {
+            before.contact.observe(core, process.host().monotonic(world.eventStartNanos()));
+            before.contactSinceSend.observe(core, process.host().monotonic(world.eventStartNanos()));
+        }
+        before.time.observe(core);
+        if (hasCoreChanged) {
+            before.progress.observe(core);
+            before.appendOnly.observe(core);
+        }
+        if (core.term() >= ForeignFrames.FIRST_TERM) {
+            world.violated("foreign frames are ignored", "store " + core.storeId() + " is in term " + core.term());
+        }
+        if (process.isAlive() && core.role() == Role.LEADER) { // After a crash, the log may have changed.
+            SimLog log = process.host().log();
+            // The leader counts its own log.
+            log.acknowledge(
+                    durability == Durability.HIGH
+                            ? log.durableLast()
+                            : log.last().index());
+        }
+        if (process.isAlive()) {
+            recovered(process, core);
+        }
+        // Before the commit index is checked: a node that was just elected has not committed anything in its term.
+        if (hasCoreChanged && elections.observe(core)) {
+            if (world.isTraced()) {
+                world.trace(process.host().number(), "LEADS term " + core.term());
+            }
+            completeness.elected(core);
+            configurations.observe(core);
+            observeLease(process.host());
+            stores.values().forEach(this::observeLease); // The leases of earlier leaders must have ended.
+        }
+        if (core.role() == Role.LEADER) {
+            observeLease(process.host());
+        }
+        if (!hasCoreChanged) {
+            return;
+        }
+        if (core.commitIndex() > before.commit || core.base().index() > before.commit) {
+            configurations.checkActiveIsInLog(core);
+            commits.observe(core, before.commit, before.configuration);
+            before.commit = core.commitIndex();
+        }
+        rules.observe(core, before.configuration);
+        caughtUp.observe(world.now(), core, before.configuration);
+        if (before.configuration != core.configuration()
+                || before.base != core.base().index()) {
+            configurations.observe(core);
+            before.configuration = core.configuration();
+            process.host().configuration(before.configuration);
+            before.base = core.base().index();
+        }
+    }
+
+    private void observeLease(SimHost host) {
+        SimProcess process = host.process();
+        ProcessChecks known = process == null ? null : watched(process);
+        ConsensusView core = process == null || !process.isAlive() ? null : process.core();
+        if (leasesHold && core != null && known != null) {
+            leases.observe(core, host.monotonic(Math.max(world.now(), known.busyUntil)));
+        }
+    }
+
+    /** Called when a process has crashed, before its unsynced data is lost. */
+    void onProcessDied(SimProcess process) {
+        ConsensusView core = process.core();
+        if (core != null) {
+            recovered(process, core); // The node may have finished recovering in its last event.
+        }
+    }
+
+    private void recovered(SimProcess process, ConsensusView core) {
+        SimHost host = process.host();
+        if (host.needsRecovery() && !host.isReverted() && !core.isRecovering()) {
+            checkRecovered(host);
+        }
+    }
+
+    /**
+     * Checks a node that had lost data and has finished recovering: its disk must hold every committed entry that it
+     * had acknowledged.
+     */
+    private void checkRecovered(SimHost host) {
+        for (LogPosition at : host.forgotten()) {
+            boolean isCommitted = at.index() <= committed.last() && committed.term(at.index()) == at.term();
+            if (isCommitted && !host.holdsDurably(at.index(), at.term())) {
+                world.violated(
+                        "recovering",
+                        "n" + (host.number() + 1) + " votes again, and committed entry " + at
+                                + " that it had acknowledged is not on its disk");
+            }
+        }
+        host.markRecovered();
+    }
+
+    /**
+     * Handles a power failure of all hosts at once. Committed entries that are on no disk are forgotten; all other
+     * committed entries must be preserved.
+     *
+     * @return the last committed entry that is preserved
+     */
+    long onTotalPowerLoss(List<SimHost> hosts) {
+        long last = committed.last();
+        while (last > 0 && !isHeld(hosts, last, committed.term(last))) {
+            last--;
+        }
+        committed.truncate(last);
+        applied.truncate(last);
+        return last;
+    }
+
+    private static boolean isHeld(List<SimHost> hosts, long index, long term) {
+        return hosts.stream().anyMatch(host -> host.holdsDurably(index, term));
+    }
+
+    @Override
+    public void appended(LogPosition previous, LogEntry entry) {
+        matching.appended(previous, entry);
+        configurations.appended(entry);
+    }
+
+    @Override
+    public void dropped(LogEntry entry) {
+        kept.dropped(entry);
+    }
+}

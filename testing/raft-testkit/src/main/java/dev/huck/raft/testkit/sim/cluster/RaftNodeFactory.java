@@ -1,0 +1,71 @@
+package dev.huck.raft.testkit.sim.cluster;
+
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.Node;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.core.consensus.ConsensusMemoryUsage;
+import dev.huck.raft.core.consensus.invariant.ConsensusView;
+import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
+import dev.huck.raft.core.node.RaftNode;
+import dev.huck.raft.core.platform.env.Environment;
+import dev.huck.raft.core.replica.monitor.RaftInvariantView;
+import dev.huck.raft.testkit.sim.world.NodeFactory;
+import dev.huck.raft.testkit.sim.world.NodeHandle;
+import java.util.function.Supplier;
+
+/** Opens real nodes for the simulator, with the same class that the engine uses. */
+public final class RaftNodeFactory implements NodeFactory {
+
+    @Override
+    public NodeHandle open(Environment environment, Options options, Supplier<? extends Machine> machine) {
+        return new RaftNodeHandle(RaftNode.open(environment, options, machine));
+    }
+
+    private static final class RaftNodeHandle implements NodeHandle {
+        private final RaftNode node;
+        private final RaftInvariantView core;
+        private final NodeMemoryView memory;
+
+        RaftNodeHandle(RaftNode node) {
+            this.node = node;
+            this.core = new RaftInvariantView(node.raft());
+            this.memory = node.memory();
+        }
+
+        @Override
+        public Node node() {
+            return node;
+        }
+
+        @Override
+        public ConsensusView core() {
+            return core;
+        }
+
+        @Override
+        public ConsensusMemoryUsage memoryUsage() {
+            return node.raft().memoryUsage();
+        }
+
+        @Override
+        public ConsensusMemoryUsage recomputeMemoryUsage() {
+            return node.raft().recomputeMemoryUsage();
+        }
+
+        @Override
+        public boolean isBroken() {
+            return node.isBroken();
+        }
+
+        @Override
+        public NodeMemoryView memory() {
+            return memory;
+        }
+
+        @Override
+        @SuppressWarnings("FutureReturnValueIgnored") // no thread can wait in a simulation
+        public void stop() {
+            node.shutdown();
+        }
+    }
+}

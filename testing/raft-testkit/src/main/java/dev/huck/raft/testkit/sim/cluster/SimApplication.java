@@ -1,0 +1,41 @@
+package dev.huck.raft.testkit.sim.cluster;
+
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.testkit.sim.machine.StateMachineFaults;
+import dev.huck.raft.testkit.sim.world.SimProcess;
+import dev.huck.raft.testkit.sim.world.SimRandom;
+
+/** The application that a simulated cluster runs: its state machine, its clients, and the checks of their replies. */
+public interface SimApplication {
+    /** Creates a state machine for a process. */
+    Machine machine(SimProcess process, StateMachineFaults trouble);
+
+    /** Whether a process's current state machine has applied as many commands as any other replica. */
+    boolean isUpToDate(SimProcess process);
+
+    /** Starts the clients. */
+    public void start();
+
+    /** Makes each client send only one last command, which must succeed. */
+    public void finish();
+
+    /** Whether all clients have received their last answer. */
+    public boolean isFinished();
+
+    /** Disconnects a random client without waiting for its replies. */
+    boolean hangUp(SimRandom random);
+
+    /** Runs the final checks once all clients have finished. */
+    public void verify();
+
+    /**
+     * Prepares for a loss of committed entries: checks all replies so far, because the log that orders them may be lost
+     * afterwards.
+     *
+     * @return false if this application's checks cannot continue after such a loss
+     */
+    boolean prepareForDataLoss();
+
+    /** Returns the number of commands that were answered and took effect. */
+    public int answeredCount();
+}

@@ -1,0 +1,144 @@
+package dev.huck.raft.testkit.sim.cluster;
+
+import dev.huck.raft.api.Durability;
+import dev.huck.raft.api.NodeListener;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.testkit.sim.machine.RegisterMachine;
+import dev.huck.raft.testkit.sim.machine.StateMachineFaults;
+import dev.huck.raft.testkit.sim.profile.FaultKind;
+import dev.huck.raft.testkit.sim.profile.RunProfile;
+import dev.huck.raft.testkit.sim.world.SimHost;
+import dev.huck.raft.testkit.sim.world.SimProcess;
+import dev.huck.raft.testkit.sim.world.SimRandom;
+import dev.huck.raft.testkit.sim.world.SimWorld;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** Chooses the options, versions and state machine faults of a simulated node that starts. */
+final class SimNodeConfigurer {
+    private final RunProfile profile;
+    private final StateCorruption corruption;
+    private final BooleanSupplier troubled;
+    private final SimRandom machines;
+    private final SimRandom versions;
+    /** Whether nodes of different versions run at the same time, and are upgraded and downgraded. */
+    private final boolean mixed;
+
+    private final boolean compresses;
+
+    SimNodeConfigurer(SimWorld world, RunProfile profile, StateCorruption corruption, BooleanSupplier troubled) {
+        this.profile = profile;
+        this.corruption = corruption;
+        this.troubled = troubled;
+        this.machines = world.random("machines");
+        this.versions = world.random("versions");
+        this.mixed = versions.chance(0.4);
+        this.compresses = world.random("compression").chance(0.3);
+    }
+
+    /** Chooses the initial protocol and state machine versions of a new host. */
+    void chooseInitialVersions(SimHost host) {
+        if (mixed) {
+            host.protocolMax(versions.chance(0.7) ? 1 : 0);
+            host.machineMax(1);
+        }
+    }
+
+    /**
+     * Changes the versions of a node that restarts. While any node lacks log entries, the protocol is only upgraded:
+     * without a leader that node has to request the entries from its peers, and the old protocol can neither send nor
+     * answer such a request. The state machine's version is never downgraded, because its new commands may be in use.
+     */
+    void upgrade(SimHost host, List<SimHost> all) {
+        if (mixed && host.hasStartedBefore()) {
+            if (versions.chance(0.4)) {
+                host.protocolMax(all.stream().anyMatch(SimNodeConfigurer::lacksEntries) ? 0 : 1 - host.protocolMax());
+            }
+            if (versions.chance(0.4)) {
+                host.machineMax(2);
+            }
+            // A node that is to be readmitted can only be added by nodes with the newest version.
+            if (all.stream().anyMatch(SimHost::isReadmitted) || host.expect() > 0 || lacksEntries(host)) {
+                host.protocolMax(0);
+            }
+        }
+        host.markStarted();
+    }
+
+    private static boolean lacksEntries(SimHost host) {
+        return host.isDamaged() || host.disk().names().contains("remnant");
+    }
+
+    Options options(SimHost host, NodeListener listener) {
+        Options.Builder options = Options.builder()
+                .address(host.address())
+                .id(host.nodeId())
+                .protocolMax(host.protocolMax())
+                .insecure(true)
+                .listener(listener)
+                .consistency(profile.consistency)
+                .durability(durability(host))
+                .compression(compresses)
+                .followerReads(profile.followerReads)
+                .forward(profile.forward)
+                .snapshotsFromMembers(profile.snapshotsFromMembers)
+                .checkInvariants(host.number() % 2 == 0)
+                .requestTimeout(Duration.ofSeconds(2))
+                // Shorter than the clients' reply timeout, so that clients of a node that finds no leader try another
+                // node in time.
+                .leaderPatience(Duration.ofMillis(500))
+                .joinTimeout(Duration.ofHours(1))
+                .snapshotEveryBytes(profile.snapshotBytes)
+                .logTailBytes(profile.snapshotBytes / 4)
+                .memoryBudgetBytes(1 << 20);
+        profile.sessions.applyTo(options);
+        String join = host.join();
+        if (join != null) {
+            options.join(join).expect(host.expect()).learner(host.isLearner()).readmit(host.isReadmitted());
+        }
+        return options.build();
+    }
+
+    /**
+     * The first node's durability decides for the cluster. Some other nodes get a different option, and must adopt the
+     * cluster's.
+     */
+    private Durability durability(SimHost host) {
+        Durability other = profile.durability == Durability.LOW ? Durability.HIGH : Durability.LOW;
+        boolean mayDecide = host.join() == null || host.expect() > 0;
+        return mayDecide || host.number() % 2 == 0 ? profile.durability : other;
+    }
+
+    StateMachineFaults trouble(SimProcess process) {
+        return new StateMachineFaults() {
+            @Override
+            public void duringCommand() {
+                maybeThrowError();
+            }
+
+            @Override
+            public BitFlipTarget flip(long position) {
+                BitFlipTarget flip = corruption.flip(process, position);
+                if (flip != BitFlipTarget.NONE) {
+                    profile.happened(FaultKind.BIT_FLIP);
+                }
+                return flip;
+            }
+
+            @Override
+            public void onWrongResult(RegisterMachine machine, long position, boolean isWrite) {
+                corruption.onWrongResult(process, machine, position, isWrite);
+            }
+        };
+    }
+
+    private void maybeThrowError() {
+        if (!troubled.getAsBoolean()) {
+            return;
+        }
+        if (profile.happens(machines, FaultKind.MACHINE_ERROR)) {
+            throw new StackOverflowError("simulated");
+        }
+    }
+}

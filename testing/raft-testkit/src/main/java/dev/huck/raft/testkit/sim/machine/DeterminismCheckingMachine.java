@@ -1,0 +1,320 @@
+package dev.huck.raft.testkit.sim.machine;
+
+import dev.huck.raft.api.Applier;
+import dev.huck.raft.api.Caller;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandTable;
+import dev.huck.raft.api.Machine;
+import dev.huck.raft.api.MissingArgumentException;
+import dev.huck.raft.api.Mutation;
+import dev.huck.raft.api.Query;
+import dev.huck.raft.api.ReadHandler;
+import dev.huck.raft.api.Reply;
+import dev.huck.raft.api.Responder;
+import dev.huck.raft.api.Snapshot;
+import dev.huck.raft.api.VersionRange;
+import dev.huck.raft.api.WriteContext;
+import dev.huck.raft.api.WriteHandler;
+import dev.huck.raft.testkit.check.AppliedHistory;
+import dev.huck.raft.testkit.check.DeterminismCheck;
+import dev.huck.raft.testkit.sim.world.SimRandom;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps a user's state machine, and compares every write's result and, periodically, the state with the other replicas.
+ */
+public final class DeterminismCheckingMachine implements Machine {
+    private final String nodeName;
+    private final Machine machine;
+    private final Supplier<? extends Machine> fresh;
+    private final DeterminismCheck agreement;
+    private final StateMachineFaults trouble;
+    private final int stateEvery;
+    private long position;
+    /** The position of the command that ran last, which need not be the highest position. */
+    private long current;
+
+    /**
+     * @param nodeName the node's name
+     * @param fresh creates empty state machines, also to check that snapshots are complete
+     * @param stateEvery number of commands between checks of the state; 0 for never
+     */
+    public DeterminismCheckingMachine(
+            String nodeName,
+            Supplier<? extends Machine> fresh,
+            DeterminismCheck agreement,
+            StateMachineFaults trouble,
+            int stateEvery) {
+        this.nodeName = nodeName;
+        this.machine = fresh.get();
+        this.fresh = fresh;
+        this.agreement = agreement;
+        this.trouble = trouble;
+        this.stateEvery = stateEvery;
+    }
+
+    /** Returns the user's state machine. */
+    public Machine watched() {
+        return machine;
+    }
+
+    /** Returns the position of the last applied command. */
+    public long position() {
+        return position;
+    }
+
+    @Override
+    public void command(Applier applier, Command command) {
+        try {
+            machine.command(new RecordingApplier(applier, command), command);
+        } catch (RuntimeException e) {
+            throw reportIfUnexpected(command, e);
+        }
+    }
+
+    /** Reports an unexpected exception of the state machine as a violation, and returns the exception. */
+    private RuntimeException reportIfUnexpected(Command command, RuntimeException thrown) {
+        if (!(thrown instanceof CommandException) && !(thrown instanceof MissingArgumentException)) {
+            agreement.failed(text(command), thrown);
+        }
+        return thrown;
+    }
+
+    private void applied(WriteContext context, String command, String result) {
+        current = AppliedHistory.position(context.index(), context.ordinal());
+        // Unblocked commands have the last ordinals of an entry, wherever in the entry they run.
+        position = Math.max(position, current);
+        agreement.applied(nodeName, current, command, result);
+    }
+
+    /**
+     * Called before the state machine applies a command or a tick, when all effects of earlier commands are complete.
+     */
+    private void beforeApply() {
+        // The choice depends on the position, so that all nodes compare their states after the same commands.
+        if (current != 0 && stateEvery > 0 && Math.floorMod(SimRandom.mix(current), (long) stateEvery) == 0) {
+            compareState(-current);
+        }
+        trouble.duringCommand();
+    }
+
+    private static String text(Command command) {
+        StringBuilder text = new StringBuilder(command.name());
+        for (int i = 0; i < command.count(); i++) {
+            text.append(' ').append(command.string(i));
+        }
+        return text.toString();
+    }
+
+    /** Compares the current state with the states of the other nodes, and with a copy restored from a snapshot. */
+    public void compareState() {
+        compareState(position);
+    }
+
+    private void compareState(long at) {
+        byte @Nullable [] state = state(machine);
+        if (state == null) {
+            return;
+        }
+        agreement.state(nodeName, at, state);
+        Machine copy = fresh.get();
+        try {
+            copy.restore(new DataInputStream(new ByteArrayInputStream(state)));
+        } catch (IOException e) {
+            throw new IllegalStateException("the state machine can't restore its own snapshot", e);
+        }
+        byte @Nullable [] again = state(copy);
+        if (again != null) {
+            agreement.state("a copy restored from its snapshot", at, again);
+        }
+    }
+
+    private static byte @Nullable [] state(Machine of) {
+        Snapshot snapshot = of.snapshot();
+        if (snapshot.isDisabled()) {
+            return null;
+        }
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            snapshot.writeTo(new DataOutputStream(bytes));
+        } catch (IOException e) {
+            throw new IllegalStateException("the state machine can't write its snapshot", e);
+        } finally {
+            snapshot.discard();
+        }
+        return bytes.toByteArray();
+    }
+
+    /** A snapshot starts with the position of the last command that it covers. */
+    @Override
+    public Snapshot snapshot() {
+        Snapshot inner = machine.snapshot();
+        if (inner.isDisabled()) {
+            return inner;
+        }
+        long at = position;
+        Snapshot outer = new Snapshot() {
+            @Override
+            public void writeTo(java.io.DataOutput out) throws IOException {
+                out.writeLong(at);
+                inner.writeTo(out);
+            }
+
+            @Override
+            public void discard() {
+                inner.discard();
+            }
+        };
+        return inner.isBlocking() ? Snapshot.blocking(outer) : outer;
+    }
+
+    @Override
+    public void restore(DataInput in) throws IOException {
+        position = in.readLong();
+        machine.restore(in);
+    }
+
+    @Override
+    public long nextTick() {
+        return machine.nextTick();
+    }
+
+    @Override
+    public void tick(WriteContext context) throws IOException {
+        beforeApply();
+        machine.tick(context);
+        applied(context, "tick", "");
+    }
+
+    @Override
+    public VersionRange versions() {
+        return machine.versions();
+    }
+
+    @Override
+    public CommandTable commands() {
+        return machine.commands();
+    }
+
+    @Override
+    public Map<String, Map<String, String>> info() {
+        return machine.info();
+    }
+
+    /** Forwards the state machine's calls to the real applier, and records the results of writes. */
+    private final class RecordingApplier implements Applier {
+        private final Applier applier;
+        private final Command command;
+
+        RecordingApplier(Applier applier, Command command) {
+            this.applier = applier;
+            this.command = command;
+        }
+
+        @Override
+        public <R> void write(Mutation<R> mutate, Responder<R> respond) {
+            applier.<R>write(
+                    context -> {
+                        beforeApply();
+                        try {
+                            R result = mutate.apply(context);
+                            TextReplyRecorder text = new TextReplyRecorder();
+                            respond.respond(text, result);
+                            applied(context, text(command), text.toString());
+                            return result;
+                        } catch (RuntimeException e) {
+                            applied(context, text(command), "the exception " + e);
+                            throw reportIfUnexpected(command, e);
+                        }
+                    },
+                    respond);
+        }
+
+        @Override
+        public void write(WriteHandler handler, Command argument) {
+            applier.write(watched(handler), argument);
+        }
+
+        private WriteHandler watched(WriteHandler handler) {
+            return (context, which, reply) -> {
+                beforeApply();
+                TextReplyRecorder text = new TextReplyRecorder();
+                try {
+                    handler.run(context, which, new TeeReply(reply, text));
+                    applied(context, text(which), text.toString());
+                } catch (RuntimeException e) {
+                    applied(context, text(which), "the exception " + e);
+                    throw reportIfUnexpected(command, e);
+                }
+            };
+        }
+
+        @Override
+        public void writeOrWait(WriteHandler handler, Command argument) {
+            applier.writeOrWait(watched(handler), argument);
+        }
+
+        @Override
+        public void replace(Command other) {
+            applier.replace(other);
+        }
+
+        @Override
+        public void prepare(Callable<Command> work) {
+            applier.prepare(work);
+        }
+
+        @Override
+        public Caller caller() {
+            return applier.caller();
+        }
+
+        @Override
+        public <R> void read(Query<R> query, Responder<R> respond) {
+            applier.<R>read(
+                    context -> {
+                        try {
+                            return query.apply(context);
+                        } catch (RuntimeException e) {
+                            throw reportIfUnexpected(command, e);
+                        }
+                    },
+                    (reply, result) -> {
+                        try {
+                            respond.respond(reply, result);
+                        } catch (RuntimeException e) {
+                            throw reportIfUnexpected(command, e);
+                        }
+                    });
+        }
+
+        @Override
+        public void read(ReadHandler handler, Command argument) {
+            applier.read(
+                    (context, which, reply) -> {
+                        try {
+                            handler.run(context, which, reply);
+                        } catch (RuntimeException e) {
+                            throw reportIfUnexpected(command, e);
+                        }
+                    },
+                    argument);
+        }
+
+        @Override
+        public void reply(Consumer<Reply> respond) {
+            applier.reply(respond);
+        }
+    }
+}

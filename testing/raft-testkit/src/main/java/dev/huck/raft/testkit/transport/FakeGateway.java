@@ -1,0 +1,191 @@
+package dev.huck.raft.testkit.transport;
+
+import dev.huck.raft.api.Client;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.Options;
+import dev.huck.raft.api.ReadOptions;
+import dev.huck.raft.api.Result;
+import dev.huck.raft.api.spi.ClientConnection;
+import dev.huck.raft.api.spi.Gateway;
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.api.spi.Session;
+import dev.huck.raft.api.spi.Transport;
+import dev.huck.raft.api.spi.TransportProvider;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A fake engine behind the transport under test. It records received frames, and answers each command with its first
+ * argument.
+ */
+final class FakeGateway implements Gateway, AutoCloseable {
+    final BlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
+    final List<RecordingSession> sessions = new CopyOnWriteArrayList<>();
+    final List<FakeNodeClient> nodeClients = new CopyOnWriteArrayList<>();
+    final Transport transport;
+
+    FakeGateway(TransportProvider provider, Options options) throws IOException {
+        transport = provider.open(options);
+    }
+
+    FakeGateway start() {
+        transport.start(this);
+        return this;
+    }
+
+    @Override
+    public RecordingSession connected(ClientConnection connection) {
+        RecordingSession guest = new RecordingSession(connection, () -> client(connection.remote()));
+        sessions.add(guest);
+        return guest;
+    }
+
+    @Override
+    public Client client(String remote) {
+        FakeNodeClient agent = new FakeNodeClient();
+        nodeClients.add(agent);
+        return agent;
+    }
+
+    @Override
+    public void received(byte[] frame) {
+        frames.add(frame);
+    }
+
+    @Override
+    public void close() {
+        transport.close();
+    }
+
+    /** A fake in-process client of the node, for a connection that another protocol has taken over. */
+    static final class FakeNodeClient implements Client {
+        final AtomicInteger closed = new AtomicInteger();
+
+        @Override
+        public CompletionStage<Result> send(Command command) {
+            return CompletableFuture.completedFuture(new Result.Simple(command.name()));
+        }
+
+        @Override
+        public CompletionStage<Result> send(ReadOptions options, Command command) {
+            return send(command);
+        }
+
+        @Override
+        public long lastIndex() {
+            return 0;
+        }
+
+        @Override
+        public void close() {
+            closed.incrementAndGet();
+        }
+    }
+
+    /** A fake handler of one client's connection, which records its commands. */
+    static final class RecordingSession implements Session {
+        private final Supplier<Client> client;
+        /** The command after which an {@link EchoHandler} takes over the connection. */
+        static final String LEAVE = "leave";
+
+        final ClientConnection connection;
+        /** Names and first arguments of the received commands. */
+        final List<String> commands = new CopyOnWriteArrayList<>();
+
+        final AtomicInteger closed = new AtomicInteger();
+        /** The violations of the transport contract that this session has observed. */
+        final List<String> violations = new CopyOnWriteArrayList<>();
+        /** Whether to stop reading after each batch. */
+        volatile boolean pausesReading;
+
+        /**
+         * The handler that has taken over the connection after the command {@link #LEAVE}; null if the transport does
+         * not support takeover.
+         */
+        final CompletableFuture<@Nullable EchoHandler> successor = new CompletableFuture<>();
+
+        private final AtomicBoolean busy = new AtomicBoolean();
+        private boolean leaves;
+        private List<Consumer<ReplySink>> batch = new ArrayList<>();
+
+        RecordingSession(ClientConnection connection, Supplier<Client> client) {
+            this.client = client;
+            this.connection = connection;
+        }
+
+        private void runExclusively(Runnable call) {
+            if (!busy.compareAndSet(false, true)) {
+                violations.add("two threads call one connection's session at the same time");
+            }
+            call.run();
+            busy.set(false);
+        }
+
+        @Override
+        public void submit(Command command) {
+            runExclusively(() -> {
+                if (command.name().equals(LEAVE)) {
+                    connection.setReading(false); // the following bytes are not for this session
+                    leaves = true;
+                    return;
+                }
+                String argument = command.count() == 0 ? "" : command.string(0);
+                commands.add(command.name() + " " + argument);
+                batch.add(reply -> reply.text(argument));
+            });
+        }
+
+        @Override
+        public void reply(Consumer<ReplySink> respond) {
+            runExclusively(() -> batch.add(respond));
+        }
+
+        @Override
+        public void flush() {
+            runExclusively(() -> {
+                if (pausesReading) {
+                    connection.setReading(false);
+                }
+                List<Consumer<ReplySink>> taken = batch;
+                batch = new ArrayList<>();
+                taken.forEach(respond -> respond.accept(connection.replies()));
+                connection.flush();
+                if (leaves) {
+                    leaves = false;
+                    new Thread(this::handOverConnection, "guest-leaves")
+                            .start(); // a real engine calls from its own threads too
+                }
+            });
+        }
+
+        private void handOverConnection() {
+            boolean taken = connection.takeOver(
+                    by -> {
+                        EchoHandler echo = new EchoHandler(by, this);
+                        successor.complete(echo);
+                        return echo;
+                    },
+                    client);
+            if (!taken) {
+                successor.complete(null);
+                connection.setReading(true);
+            }
+        }
+
+        @Override
+        public void closed() {
+            runExclusively(closed::incrementAndGet);
+        }
+    }
+}

@@ -1,0 +1,220 @@
+package dev.huck.raft.testkit.check;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.huck.raft.api.Role;
+import dev.huck.raft.core.consensus.ConsensusMemoryUsage;
+import dev.huck.raft.core.consensus.invariant.MemoryLimitsCheck;
+import dev.huck.raft.core.consensus.invariant.NodeMemoryView;
+import dev.huck.raft.core.consensus.invariant.ViolationReporter;
+import dev.huck.raft.core.engine.ConnectionMemoryView;
+import dev.huck.raft.core.model.cluster.ConsensusLimits;
+import dev.huck.raft.core.model.cluster.SessionLimits;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests the check of each memory limit at its boundary: a value at the limit passes, and the smallest value beyond it
+ * is reported.
+ */
+class MemoryLimitChecksTest {
+    private static final ConsensusLimits LIMITS = new ConsensusLimits(10, 100, 3, 50, 200, 1_000, 0, 0, 0);
+    private static final SessionLimits SESSIONS = new SessionLimits(1, 2, 100, 600);
+
+    private final List<String> found = new ArrayList<>();
+    private final ViolationReporter report = (invariant, message) -> found.add(message);
+    private final MemoryLimitsCheck cores = new MemoryLimitsCheck(report, LIMITS);
+    private final NodeMemoryCheck clients = new NodeMemoryCheck(report, 8_000, LIMITS, SESSIONS);
+
+    private record FakeCore() implements StubCoreView {
+        @Override
+        public long storeId() {
+            return 1;
+        }
+
+        @Override
+        public Role role() {
+            return Role.LEADER;
+        }
+
+        @Override
+        public long term() {
+            return 1;
+        }
+    }
+
+    private record FakeNodeView(
+            long commandBytes,
+            long forwardedBytes,
+            int messagesHeldBack,
+            int sessions,
+            long sessionBytes,
+            long recomputeSessionBytes,
+            long earlyBytes,
+            InboundBytes inboundBytes)
+            implements NodeMemoryView {
+        @Override
+        public int blockedCommands() {
+            return 0;
+        }
+
+        FakeNodeView(long commands, long forwarded, int heldBack, int sessions, long bytes, long anew, long early) {
+            this(commands, forwarded, heldBack, sessions, bytes, anew, early, new InboundBytes(0, 0, 0));
+        }
+
+        static FakeNodeView reachedBy(long repeated, long forwarded, long control) {
+            return new FakeNodeView(0, 0, 0, 0, 0, 0, 0, new InboundBytes(repeated, forwarded, control));
+        }
+    }
+
+    private record FakeConnectionView(long heldBytes, long recomputeHeldBytes) implements ConnectionMemoryView {}
+
+    private void passes(ConsensusMemoryUsage held) {
+        cores.observe(new FakeCore(), held);
+        assertEquals(List.of(), found);
+    }
+
+    private void fails(ConsensusMemoryUsage held) {
+        cores.observe(new FakeCore(), held);
+        expectOne();
+    }
+
+    private void passes(FakeNodeView node) {
+        clients.observe(node);
+        assertEquals(List.of(), found);
+    }
+
+    private void fails(FakeNodeView node) {
+        clients.observe(node);
+        expectOne();
+    }
+
+    private void expectOne() {
+        assertEquals(1, found.size(), found::toString);
+        found.clear();
+    }
+
+    @Test
+    void entryCacheMayExceedItsLimitOnlyForEntriesNotYetDurable() {
+        passes(new ConsensusMemoryUsage(50, 1, 9, 0, 0, 0, 0, 0));
+        passes(new ConsensusMemoryUsage(51, 10, 9, 0, 0, 0, 0, 0));
+        fails(new ConsensusMemoryUsage(51, 9, 9, 0, 0, 0, 0, 0));
+    }
+
+    @Test
+    void proposalsBeyondTheMemoryBudgetAreDetected() {
+        passes(new ConsensusMemoryUsage(0, 1, 0, 1_000, 0, 0, 0, 0));
+        fails(new ConsensusMemoryUsage(0, 1, 0, 1_001, 0, 0, 0, 0));
+    }
+
+    @Test
+    void entriesPassedToStateMachineWithFullBacklogAreDetected() {
+        passes(new ConsensusMemoryUsage(0, 1, 0, 0, 199, 0, 0, 0));
+        fails(new ConsensusMemoryUsage(0, 1, 0, 0, 200, 0, 0, 0));
+    }
+
+    @Test
+    void sendIntoFullReplicationWindowIsDetected() {
+        passes(new ConsensusMemoryUsage(0, 1, 0, 0, 0, 99, 3, 0));
+        fails(new ConsensusMemoryUsage(0, 1, 0, 0, 0, 100, 3, 0));
+        fails(new ConsensusMemoryUsage(0, 1, 0, 0, 0, 99, 4, 0));
+    }
+
+    @Test
+    void tooManyReadsAwaitingReadIndexAreDetected() {
+        passes(new ConsensusMemoryUsage(0, 1, 0, 0, 0, 0, 0, 4_096));
+        fails(new ConsensusMemoryUsage(0, 1, 0, 0, 0, 0, 0, 4_097));
+    }
+
+    @Test
+    void eachKindOfQueuedInboundMessageHasItsOwnLimit() {
+        long windows = 2 * LIMITS.windowMemory();
+        passes(FakeNodeView.reachedBy(windows, 8_000, 16 << 20));
+        fails(FakeNodeView.reachedBy(windows + 1, 0, 0));
+        fails(FakeNodeView.reachedBy(-1, 0, 0));
+        fails(FakeNodeView.reachedBy(0, 8_001, 0));
+        fails(FakeNodeView.reachedBy(0, 0, (16 << 20) + 1));
+    }
+
+    @Test
+    void messagesBufferedWhileSenderIncarnationIsPersistedAreLimited() {
+        passes(new FakeNodeView(0, 0, 0, 0, 0, 0, 1 << 20));
+        fails(new FakeNodeView(0, 0, 0, 0, 0, 0, (1 << 20) + 1));
+        fails(new FakeNodeView(0, 0, 0, 0, 0, 0, -1));
+    }
+
+    @Test
+    void wrongMemoryCounterOfCoreIsDetected() {
+        ConsensusMemoryUsage held = new ConsensusMemoryUsage(40, 1, 9, 0, 0, 0, 0, 0);
+        cores.compare(new FakeCore(), held, held);
+        assertEquals(List.of(), found);
+        cores.compare(new FakeCore(), held, new ConsensusMemoryUsage(41, 1, 9, 0, 0, 0, 0, 0));
+        expectOne();
+    }
+
+    @Test
+    void commandsAndRefusalsMayExceedBudgetByAtMostAnEighth() {
+        passes(new FakeNodeView(9_000, 0, 0, 0, 0, 0, 0));
+        fails(new FakeNodeView(9_001, 0, 0, 0, 0, 0, 0));
+        fails(new FakeNodeView(-1, 0, 0, 0, 0, 0, 0));
+    }
+
+    @Test
+    void forwardingIntoFullWindowIsDetected() {
+        passes(new FakeNodeView(0, 99, 0, 0, 0, 0, 0));
+        fails(new FakeNodeView(0, 100, 0, 0, 0, 0, 0));
+    }
+
+    @Test
+    void messagesHeldBackForDiskWriteAreLimited() {
+        passes(new FakeNodeView(0, 0, 256, 0, 0, 0, 0));
+        fails(new FakeNodeView(0, 0, 257, 0, 0, 0, 0));
+    }
+
+    @Test
+    void sessionsAreLimitedInNumberAndSizeExceptTheCurrentSession() {
+        passes(new FakeNodeView(0, 0, 0, 2, 600, 600, 0));
+        fails(new FakeNodeView(0, 0, 0, 3, 600, 600, 0));
+        fails(new FakeNodeView(0, 0, 0, 2, 601, 601, 0));
+        NodeMemoryCheck tight = new NodeMemoryCheck(report, 8_000, LIMITS, new SessionLimits(1, 2, 100, 1));
+        tight.observe(new FakeNodeView(0, 0, 0, 1, 392, 392, 0));
+        assertEquals(List.of(), found);
+        tight.observe(new FakeNodeView(0, 0, 0, 1, 393, 393, 0));
+        expectOne();
+    }
+
+    @Test
+    void wrongSessionByteCounterIsDetected() {
+        clients.compare(new FakeNodeView(0, 0, 0, 1, 300, 300, 0));
+        assertEquals(List.of(), found);
+        clients.compare(new FakeNodeView(0, 0, 0, 1, 300, 301, 0));
+        expectOne();
+    }
+
+    @Test
+    void connectionHoldingMoreBytesThanCountedIsDetected() {
+        clients.observe(new FakeNodeView(1_000, 0, 0, 0, 0, 0, 0), List.of(new FakeConnectionView(5_096, 5_096)));
+        assertEquals(List.of(), found);
+        clients.observe(new FakeNodeView(1_000, 0, 0, 0, 0, 0, 0), List.of(new FakeConnectionView(5_095, 5_096)));
+        expectOne();
+        clients.observe(new FakeNodeView(999, 0, 0, 0, 0, 0, 0), List.of(new FakeConnectionView(5_096, 5_096)));
+        expectOne();
+    }
+
+    @Test
+    void readingFromConnectionThatHoldsTwiceItsShareIsDetected() {
+        clients.checkReadableConnection(new FakeConnectionView(3_999, 3_999));
+        assertEquals(List.of(), found);
+        clients.checkReadableConnection(new FakeConnectionView(4_000, 4_000));
+        expectOne();
+    }
+
+    @Test
+    void commandMemoryLeakedByIdleNodeIsDetected() {
+        clients.checkIdle(new FakeNodeView(0, 0, 0, 2, 600, 600, 0));
+        assertEquals(List.of(), found);
+        clients.checkIdle(new FakeNodeView(1, 0, 0, 0, 0, 0, 0));
+        expectOne();
+    }
+}

@@ -1,0 +1,121 @@
+package dev.huck.system.campaign;
+
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.system.campaign.RecordedOperation.Completion;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+
+/** Injects one fault after another into a cluster of real processes while clients write and read. */
+final class FaultCampaign implements CycleRunner<CycleResult> {
+    /** The minimum duration of a pause or partition; longer than the maximum election timeout. */
+    private static final int HOLD_MILLIS = 1_500;
+
+    private final long seed;
+    private final int size;
+    private final List<FaultKind> faults;
+    private final Path folder;
+    private final PartitionableNetwork network;
+    private final ClusterProcesses cluster;
+    private final FinalValueChecker finalValues = new FinalValueChecker();
+
+    private boolean healthy = true;
+
+    FaultCampaign(
+            long seed,
+            int size,
+            Set<FaultKind> faults,
+            Path folder,
+            PartitionableNetwork network,
+            String engine,
+            String backend,
+            String jvm) {
+        this.seed = seed;
+        this.size = size;
+        this.faults = List.copyOf(faults);
+        this.folder = folder;
+        this.network = network;
+        List<String> options = new ArrayList<>(
+                List.of("--engine", engine, "--consistency", "high", "--durability", "high", "--follower-reads"));
+        if (engine.equals("raft")) {
+            options.addAll(List.of("--backend", backend, "--check-invariants"));
+        }
+        this.cluster = new ClusterProcesses(folder.resolve("nodes"), network, options.toArray(String[]::new));
+        cluster.jvm(jvm);
+    }
+
+    @Override
+    public void start() throws Exception {
+        cluster.growOneByOne(size);
+    }
+
+    /** Returns the fault of a cycle. Every kind of fault occurs once before any kind is repeated. */
+    FaultKind fault(int cycle) {
+        int round = (cycle - 1) / faults.size();
+        List<FaultKind> order = new ArrayList<>(faults);
+        Collections.shuffle(order, new Random(seed + round));
+        return order.get((cycle - 1) % faults.size());
+    }
+
+    @Override
+    public CycleResult run(int number, long cycleSeed) throws Exception {
+        long begin = System.nanoTime();
+        FaultKind kind = fault(number);
+        FaultCycle cycle = new FaultCycle(
+                number,
+                random -> new FaultInjector(cluster, network, random, HOLD_MILLIS).inject(kind),
+                cluster,
+                cycleSeed);
+        cycle.run();
+        healthy = cycle.isHealthy();
+        List<String> violations = new ArrayList<>(cycle.violations());
+        OperationHistory history = cycle.history();
+        if (healthy) {
+            finalValues.recordFinalReads(cluster, history);
+        }
+        HistoryChecker.CheckResult findings = HistoryChecker.check(history.calls());
+        violations.addAll(findings.violations());
+        if (!violations.isEmpty()) {
+            Path kept = folder.resolve("histories").resolve("cycle-" + number + ".tsv");
+            history.write(kept);
+            violations.forEach(violation -> System.out.println("  " + violation));
+            System.out.println("  history: " + kept);
+        }
+        List<RecordedOperation> calls = history.calls();
+        return new CycleResult(
+                number,
+                cycleSeed,
+                kind,
+                calls.size(),
+                calls.stream().filter(RecordedOperation::isAcknowledgedWrite).count(),
+                calls.stream()
+                        .filter(call -> call.outcome() == Completion.UNKNOWN)
+                        .count(),
+                findings.lost(),
+                findings.stale(),
+                violations.size(),
+                cycle.unavailableMillis(),
+                cycle.longestGapMillis(),
+                (System.nanoTime() - begin) / 1e9);
+    }
+
+    @Override
+    public boolean isHealthy() {
+        return healthy;
+    }
+
+    @Override
+    public List<String> changedKeys() throws Exception {
+        return finalValues.changedKeys(cluster);
+    }
+
+    @Override
+    public void close() throws IOException {
+        cluster.close();
+        network.close();
+    }
+}

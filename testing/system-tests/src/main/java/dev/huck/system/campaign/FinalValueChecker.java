@@ -1,0 +1,74 @@
+package dev.huck.system.campaign;
+
+import dev.huck.harness.ClusterProcesses;
+import dev.huck.harness.NodeProcess;
+import dev.huck.harness.RespTestClient;
+import dev.huck.system.campaign.RecordedOperation.CommandType;
+import dev.huck.system.campaign.RecordedOperation.Completion;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Records the value of every key at the end of the cycle that wrote it, and checks that later cycles do not change the
+ * value.
+ */
+public final class FinalValueChecker {
+    private static final int BATCH = 200;
+    private static final int TIMEOUT_MILLIS = 20_000;
+
+    private final Map<String, String> values = new TreeMap<>();
+
+    /** Appends a final read of every key to the history, and records the values, which later cycles must not change. */
+    public void recordFinalReads(ClusterProcesses cluster, OperationHistory history) throws Exception {
+        List<String> keys = history.calls().stream()
+                .map(RecordedOperation::key)
+                .distinct()
+                .sorted()
+                .toList();
+        for (RecordedOperation read : readAll(cluster.awaitLeader(), keys)) {
+            history.add(read);
+            values.put(read.key(), read.output());
+        }
+    }
+
+    /** Returns the keys whose values have changed since the end of the cycle that wrote them. */
+    public List<String> changedKeys(ClusterProcesses cluster) throws Exception {
+        return readAll(cluster.awaitLeader(), List.copyOf(values.keySet())).stream()
+                .filter(read -> !read.output().equals(values.get(read.key())))
+                .map(read -> read.key() + " was " + values.get(read.key()) + " and is " + read.output())
+                .toList();
+    }
+
+    private static List<RecordedOperation> readAll(NodeProcess node, List<String> keys) throws IOException {
+        List<RecordedOperation> reads = new ArrayList<>();
+        try (RespTestClient wire = new RespTestClient(node.host(), node.port(), TIMEOUT_MILLIS)) {
+            for (int from = 0; from < keys.size(); from += BATCH) {
+                List<String> batch = keys.subList(from, Math.min(keys.size(), from + BATCH));
+                long called = System.nanoTime();
+                List<Object> replies = wire.pipelineWithRetry(
+                        batch.stream().map(key -> new Object[] {"GET", key}).toList());
+                long returned = System.nanoTime();
+                for (int i = 0; i < batch.size(); i++) {
+                    if (replies.get(i) instanceof RespTestClient.ErrorReply failure) {
+                        throw new IOException("the recovered cluster refused a read: " + failure.message());
+                    }
+                    String output = replies.get(i) == null ? "" : (String) replies.get(i);
+                    reads.add(new RecordedOperation(
+                            -1,
+                            node.address(),
+                            CommandType.GET,
+                            batch.get(i),
+                            "",
+                            called,
+                            returned,
+                            Completion.DONE,
+                            output));
+                }
+            }
+        }
+        return reads;
+    }
+}

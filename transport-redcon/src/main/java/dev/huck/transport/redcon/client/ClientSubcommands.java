@@ -1,0 +1,365 @@
+package dev.huck.transport.redcon.client;
+
+import static dev.huck.raft.api.Arity.arity;
+import static dev.huck.raft.api.Arity.atLeast;
+
+import dev.huck.raft.api.Arity;
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.CommandRegistry;
+import dev.huck.raft.api.CommandSpec;
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.api.spi.Session;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Implements the {@code CLIENT} command and its subcommands. */
+final class ClientSubcommands {
+    private final ClientRegistry clients;
+
+    ClientSubcommands(ClientRegistry clients) {
+        this.clients = clients;
+    }
+
+    void declare(CommandRegistry.Builder<TransportCommands.TransportCommandHandler> table) {
+        table.container("client", "Shows and manages client connections.", "while_full");
+        table.add(
+                spec("caching", arity(2)).help("Refused, as there is no client-side caching.", "YES|NO"),
+                (dispatcher, command) -> dispatcher.error("ERR CLIENT CACHING can be called only when the client is in"
+                        + " tracking mode with OPTIN or OPTOUT mode enabled"));
+        table.add(
+                spec("getredir", arity(1)).help("Returns -1, as there is no client-side caching."),
+                (dispatcher, command) -> dispatcher.reply(sink -> sink.integer(-1)));
+        table.add(
+                spec("trackinginfo", arity(1)).help("Says that client-side caching is off."),
+                (dispatcher, command) -> dispatcher.reply(ClientSubcommands::trackingInfo));
+        table.add(spec("getname", arity(1)).help("Returns the name of this connection."), ClientSubcommands::getName);
+        table.add(spec("id", arity(1)).help("Returns the id of this connection."), ClientSubcommands::id);
+        table.add(spec("info", arity(1)).help("Returns details of this connection."), ClientSubcommands::info);
+        table.add(
+                spec("kill", atLeast(2))
+                        .flags("admin")
+                        .help(
+                                "Closes the connection from an address, or all that match the options.",
+                                "ip:port|[ID client-id] [TYPE NORMAL|MASTER|REPLICA|PUBSUB] [ADDR ip:port] [LADDR ip:port] [USER username] [SKIPME YES|NO]"),
+                this::kill);
+        table.add(
+                spec("list", atLeast(1))
+                        .flags("admin")
+                        .help(
+                                "Returns details of connections.",
+                                "[TYPE NORMAL|MASTER|REPLICA|PUBSUB]",
+                                "[ID client-id ...]"),
+                this::list);
+        table.add(
+                spec("pause", atLeast(2))
+                        .flags("admin")
+                        .help(
+                                "Lets writes, or all commands, of this node's clients wait for a while.",
+                                "timeout-milliseconds",
+                                "[WRITE|ALL]"),
+                this::pause);
+        table.add(spec("unpause", arity(1)).flags("admin").help("Ends that while."), (dispatcher, command) -> {
+            clients.unpause();
+            dispatcher.reply(ReplySink::ok);
+        });
+        table.add(
+                spec("unblock", atLeast(2))
+                        .flags("admin")
+                        .help(
+                                "Ends the waiting of another client's command, as if its time had run out or with an error.",
+                                "client-id",
+                                "[TIMEOUT|ERROR]"),
+                this::unblock);
+        table.add(
+                spec("reply", arity(2)).help("Turns replies to this connection on or off.", "ON|OFF|SKIP"),
+                ClientSubcommands::reply);
+        table.add(
+                spec("setinfo", arity(3))
+                        .help("Sets the name or version of the client's library.", "LIB-NAME name|LIB-VER version"),
+                ClientSubcommands::setInfo);
+        table.add(spec("setname", arity(2)).help("Names this connection.", "name"), ClientSubcommands::setName);
+        table.add(
+                onOffSpec("tracking", atLeast(2))
+                        .help("Accepts only OFF: client-side caching is not supported.", "ON|OFF", "[option ...]"),
+                ClientSubcommands::tracking);
+        table.add(
+                onOffSpec("maint_notifications", atLeast(2))
+                        .help(
+                                "Whether this connection is told to move to another node when this one stops (MOVING).",
+                                "ON|OFF",
+                                "[MOVING-ENDPOINT-TYPE INTERNAL-IP|INTERNAL-FQDN|EXTERNAL-IP|EXTERNAL-FQDN|NONE]"),
+                ClientSubcommands::maintNotifications);
+        // Some clients send NO-EVICT and NO-TOUCH by default, and report an error if they are refused. Accepting them
+        // is harmless.
+        table.add(
+                onOffSpec("no-evict", arity(2))
+                        .flags("admin")
+                        .help("Accepted without effect: nothing is ever evicted.", "ON|OFF"),
+                ClientSubcommands::ok);
+        table.add(
+                onOffSpec("no-touch", arity(2)).help("Accepted without effect: reads change no statistics.", "ON|OFF"),
+                ClientSubcommands::ok);
+    }
+
+    private static CommandSpec spec(String subcommand, Arity arity) {
+        return CommandSpec.of("client|" + subcommand, arity, "noscript", "loading", "stale");
+    }
+
+    /** Declares a subcommand whose first argument must be ON or OFF. */
+    private static CommandSpec onOffSpec(String subcommand, Arity arity) {
+        return spec(subcommand, arity).check(command -> {
+            if (!command.is(1, "on") && !command.is(1, "off")) {
+                throw CommandException.syntax();
+            }
+        });
+    }
+
+    private void unblock(RespDispatcher dispatcher, Command command) {
+        checkMaxArguments(3, command);
+        boolean withError = command.count() == 3 && command.is(2, "error");
+        if (command.count() == 3 && !withError && !command.is(2, "timeout")) {
+            throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
+        }
+        RespConnection client = clients.find(command.integer(1));
+        Session waiting = client == null ? null : client.info().session();
+        if (waiting == null) {
+            dispatcher.reply(sink -> sink.integer(0));
+        } else {
+            dispatcher.unblock(waiting, withError);
+        }
+    }
+
+    private static void checkMaxArguments(int arguments, Command command) {
+        if (command.count() > arguments) {
+            throw new CommandException("ERR unknown subcommand or wrong number of arguments for '" + command.string(0)
+                    + "'. Try CLIENT HELP.");
+        }
+    }
+
+    private void pause(RespDispatcher dispatcher, Command command) {
+        checkMaxArguments(3, command);
+        boolean writes = command.count() == 3 && command.is(2, "write");
+        if (command.count() == 3 && !writes && !command.is(2, "all")) {
+            throw new CommandException("ERR CLIENT PAUSE mode must be WRITE or ALL");
+        }
+        long millis;
+        try {
+            millis = command.integer(1);
+        } catch (CommandException e) {
+            throw new CommandException("ERR timeout is not an integer or out of range");
+        }
+        if (millis < 0) {
+            throw new CommandException("ERR timeout is negative");
+        }
+        clients.pause().begin(millis, !writes);
+        dispatcher.reply(ReplySink::ok);
+    }
+
+    private static void ok(RespDispatcher dispatcher, Command command) {
+        dispatcher.reply(ReplySink::ok);
+    }
+
+    /**
+     * Handles {@code CLIENT MAINT_NOTIFICATIONS}. Unknown options are accepted, because clients that send this command
+     * by default print a warning if it is refused.
+     */
+    private static void maintNotifications(RespDispatcher dispatcher, Command command) {
+        MovingNotifier.MovingEndpointType endpoint =
+                command.is(1, "on") ? MovingNotifier.MovingEndpointType.IP : MovingNotifier.MovingEndpointType.UNWANTED;
+        for (int i = 2; i + 1 < command.count() && command.is(1, "on"); i += 2) {
+            if (command.is(i, "moving-endpoint-type")) {
+                endpoint = MovingNotifier.MovingEndpointType.of(
+                        command.string(i + 1).toLowerCase(Locale.ROOT));
+            }
+        }
+        dispatcher.info().endpoint(endpoint);
+        dispatcher.reply(ReplySink::ok);
+    }
+
+    private static void id(RespDispatcher dispatcher, Command command) {
+        long id = dispatcher.connection().id();
+        dispatcher.reply(sink -> sink.integer(id));
+    }
+
+    private static void info(RespDispatcher dispatcher, Command command) {
+        String line = line(dispatcher.connection());
+        dispatcher.reply(sink -> sink.verbatim(line));
+    }
+
+    private static void setName(RespDispatcher dispatcher, Command command) {
+        dispatcher.info().name(printable(command, 1, "Client names"));
+        dispatcher.reply(ReplySink::ok);
+    }
+
+    private static void getName(RespDispatcher dispatcher, Command command) {
+        String name = dispatcher.info().name();
+        dispatcher.reply(sink -> {
+            if (name.isEmpty()) {
+                sink.nil();
+            } else {
+                sink.text(name);
+            }
+        });
+    }
+
+    private static void setInfo(RespDispatcher dispatcher, Command command) {
+        String value = printable(command, 2, command.string(1));
+        if (command.is(1, "lib-name")) {
+            dispatcher.info().library(value);
+        } else if (command.is(1, "lib-ver")) {
+            dispatcher.info().libraryVersion(value);
+        } else {
+            throw new CommandException("ERR Unrecognized option '" + command.string(1) + "'");
+        }
+        dispatcher.reply(ReplySink::ok);
+    }
+
+    private static void reply(RespDispatcher dispatcher, Command command) {
+        if (command.is(1, "on")) {
+            dispatcher.repliesOn();
+        } else if (command.is(1, "off")) {
+            dispatcher.repliesOff();
+        } else if (command.is(1, "skip")) {
+            dispatcher.skipNext();
+        } else {
+            throw CommandException.syntax();
+        }
+    }
+
+    private static void tracking(RespDispatcher dispatcher, Command command) {
+        if (command.is(1, "on")) {
+            throw new CommandException("ERR client side caching is not supported: CLIENT TRACKING can only be OFF");
+        }
+        dispatcher.reply(ReplySink::ok);
+    }
+
+    private static void trackingInfo(ReplySink sink) {
+        sink.map(3);
+        sink.text("flags");
+        sink.set(1);
+        sink.text("off");
+        sink.text("redirect");
+        sink.integer(-1);
+        sink.text("prefixes");
+        sink.array(0);
+    }
+
+    private void list(RespDispatcher dispatcher, Command command) {
+        Predicate<RespConnection> wanted = client -> true;
+        if (command.count() == 3 && command.is(1, "type")) {
+            wanted = ofType(command.string(2));
+        } else if (command.count() > 2 && command.is(1, "id")) {
+            wanted = idIn(command);
+        } else if (command.count() > 1) {
+            throw CommandException.syntax();
+        }
+        StringBuilder lines = new StringBuilder();
+        clients.oldestFirst().stream().filter(wanted).forEach(client -> lines.append(line(client)));
+        dispatcher.reply(sink -> sink.verbatim(lines.toString()));
+    }
+
+    private static Predicate<RespConnection> ofType(String type) {
+        return switch (type.toLowerCase(Locale.ROOT)) {
+            case "normal" -> client -> !client.info().isSubscriber();
+            case "pubsub" -> client -> client.info().isSubscriber();
+            case "master", "replica", "slave" -> client -> false;
+            default -> throw new CommandException("ERR Unknown client type '" + type + "'");
+        };
+    }
+
+    private static Predicate<RespConnection> idIn(Command command) {
+        long[] ids = new long[command.count() - 2];
+        for (int i = 0; i < ids.length; i++) {
+            ids[i] = id(command, i + 2, "ERR Invalid client ID");
+        }
+        return client -> {
+            for (long id : ids) {
+                if (id == client.id()) {
+                    return true;
+                }
+            }
+            return false;
+        };
+    }
+
+    private void kill(RespDispatcher dispatcher, Command command) {
+        String address = command.string(1);
+        boolean byAddress = command.count() == 2;
+        Predicate<RespConnection> wanted =
+                byAddress ? client -> client.remote().equals(address) : killFilter(dispatcher, command);
+        List<RespConnection> toKill =
+                clients.oldestFirst().stream().filter(wanted).toList();
+        if (byAddress && toKill.isEmpty()) {
+            throw new CommandException("ERR No such client");
+        }
+        Consumer<ReplySink> respond = byAddress ? ReplySink::ok : sink -> sink.integer(toKill.size());
+        RespConnection self = dispatcher.connection();
+        toKill.stream().filter(client -> client != self).forEach(RespConnection::kill);
+        if (toKill.contains(self)) {
+            dispatcher.end(respond);
+        } else {
+            dispatcher.reply(respond);
+        }
+    }
+
+    private static Predicate<RespConnection> killFilter(RespDispatcher dispatcher, Command command) {
+        RespConnection self = dispatcher.connection();
+        boolean skipSelf = true;
+        Predicate<RespConnection> wanted = client -> true;
+        for (int i = 1; i < command.count(); i += 2) {
+            if (i + 1 == command.count()) {
+                throw CommandException.syntax();
+            }
+            String value = command.string(i + 1);
+            if (command.is(i, "id")) {
+                long id = id(command, i + 1, "ERR client-id should be greater than 0");
+                wanted = wanted.and(client -> client.id() == id);
+            } else if (command.is(i, "type")) {
+                wanted = wanted.and(ofType(value));
+            } else if (command.is(i, "user")) {
+                wanted = wanted.and(client -> client.info().user().equals(value));
+            } else if (command.is(i, "addr")) {
+                wanted = wanted.and(client -> client.remote().equals(value));
+            } else if (command.is(i, "laddr")) {
+                wanted = wanted.and(client -> client.info().local().equals(value));
+            } else if (command.is(i, "skipme") && (command.is(i + 1, "yes") || command.is(i + 1, "no"))) {
+                skipSelf = command.is(i + 1, "yes");
+            } else {
+                throw CommandException.syntax();
+            }
+        }
+        return skipSelf ? wanted.and(client -> client != self) : wanted;
+    }
+
+    private static long id(Command command, int argument, String otherwise) {
+        try {
+            long id = command.integer(argument);
+            if (id > 0) {
+                return id;
+            }
+        } catch (CommandException e) {
+            // the client gets the same error as for a number out of range
+        }
+        throw new CommandException(otherwise);
+    }
+
+    private static String line(RespConnection client) {
+        return client.info().line();
+    }
+
+    /**
+     * Returns an argument after checking that it has only printable characters and no spaces, so that it can appear in
+     * {@code CLIENT LIST}.
+     */
+    static String printable(Command command, int argument, String what) {
+        for (byte b : command.bytes(argument)) {
+            if (b < '!' || b > '~') {
+                throw new CommandException("ERR " + what + " cannot contain spaces, newlines or special characters.");
+            }
+        }
+        return command.string(argument);
+    }
+}

@@ -1,0 +1,236 @@
+package dev.huck.transport.redcon.client;
+
+import dev.huck.raft.api.Command;
+import dev.huck.raft.api.CommandException;
+import dev.huck.raft.api.spi.ReplySink;
+import dev.huck.raft.api.spi.Session;
+import dev.huck.transport.redcon.resp.ReplyBuffer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Dispatches one RESP client's commands, in order, to the transport's own command handlers or to the engine. Used only
+ * on the event loop.
+ */
+public final class RespDispatcher {
+    private final RespConnection connection;
+    private final Session session;
+    private final TransportCommands commands;
+    private final boolean isOverLimit;
+
+    private final RefusedTransaction transaction = new RefusedTransaction();
+
+    private boolean hasUnflushedCommands;
+    private boolean ended;
+    private boolean repliesOff;
+    private boolean skipNext;
+
+    /**
+     * Creates the dispatcher for a client that has just connected.
+     *
+     * @param isOverLimit whether the client is beyond the connection limit, and so may only use commands with the flag
+     *     {@code while_full}
+     */
+    public RespDispatcher(RespConnection connection, Session session, TransportCommands commands, boolean isOverLimit) {
+        this.connection = connection;
+        this.session = session;
+        connection.whenErrorIsSent(session::sentError);
+        this.commands = commands;
+        this.isOverLimit = isOverLimit;
+        info().session(session);
+    }
+
+    RespConnection connection() {
+        return connection;
+    }
+
+    ClientInfo info() {
+        return connection.info();
+    }
+
+    /** Dispatches one command. Must not be called after {@link #end}. */
+    void dispatch(Command command) {
+        if (isOverLimit && !commands.servesWhileFull(command) && !session.servesWhileFull(command)) {
+            end(sink -> sink.error(ClientRegistry.MAX_CLIENTS_ERROR));
+            return;
+        }
+        boolean skipped = skipNext;
+        skipNext = false;
+        if (skipped) {
+            mute(true);
+        }
+        info().command(command.name());
+        hasUnflushedCommands = true;
+        if (!commands.tryHandle(this, command)) {
+            session.submit(command);
+        }
+        if (skipped && !repliesOff) {
+            mute(false);
+        }
+    }
+
+    /** The state that rejects the remaining commands of a refused transaction. */
+    RefusedTransaction transaction() {
+        return transaction;
+    }
+
+    /**
+     * Whether the engine knows this command. Always true for an unauthenticated client, which must not learn which
+     * commands exist.
+     */
+    boolean knows(Command command) {
+        return !isLoggedIn() || session.knows(command);
+    }
+
+    /** Whether a transport command must go to the engine instead, because it belongs to a transaction. */
+    boolean isQueuedInTransaction(Command command) {
+        return session.collects(command);
+    }
+
+    /** Chooses a database; false if there is none with this number. */
+    boolean select(int database) {
+        return session.select(database);
+    }
+
+    /** Whether a command may change data, so that {@code CLIENT PAUSE WRITE} delays it. */
+    boolean writes(Command command) {
+        return session.writes(command);
+    }
+
+    /** Whether the client is authenticated and may send commands. */
+    boolean isLoggedIn() {
+        return session.isLoggedIn();
+    }
+
+    /**
+     * Authenticates the client. The engine may delay the next reply to throttle password guessing.
+     *
+     * @param user null if the client sent only a password
+     * @throws CommandException if the credentials are wrong
+     */
+    void login(@Nullable String user, byte[] password) {
+        String error = session.login(user, password);
+        if (error != null) {
+            throw new CommandException(error);
+        }
+        info().user(session.user());
+    }
+
+    /**
+     * Checks that the client is permitted to use a transport command.
+     *
+     * @throws CommandException if the client lacks the permission
+     */
+    void checkPermission(Command command) {
+        String refusal = session.refusal(command);
+        if (refusal != null) {
+            throw new CommandException(refusal);
+        }
+    }
+
+    /** Answers the current command. */
+    void reply(Consumer<ReplySink> respond) {
+        hasUnflushedCommands = true;
+        session.reply(respond);
+    }
+
+    /** Unblocks another client, and answers the current command with the result. */
+    void unblock(Session other, boolean withError) {
+        hasUnflushedCommands = true;
+        session.unblock(other, withError);
+    }
+
+    /** Answers the current command with an error. */
+    void error(String message) {
+        reply(sink -> sink.error(message));
+    }
+
+    /** Changes the format of replies, starting with the current command's. */
+    void changeReplyFormat(Consumer<ReplyBuffer> changeReplyFormat) {
+        reply(sink -> changeReplyFormat.accept(connection.buffer()));
+    }
+
+    /** Ends the connection with a last reply, which is sent after all earlier replies. Later commands are discarded. */
+    void end(Consumer<ReplySink> last) {
+        ended = true;
+        connection.stop();
+        reply(sink -> {
+            last.accept(sink);
+            connection.finish();
+        });
+    }
+
+    /** Closes the connection at once, without a reply and without sending the earlier replies. */
+    void abort() {
+        ended = true;
+        connection.kill();
+    }
+
+    boolean ended() {
+        return ended;
+    }
+
+    /** Handles {@code CLIENT REPLY OFF}: replies are discarded from now on. */
+    void repliesOff() {
+        repliesOff = true;
+        mute(true);
+    }
+
+    /** Handles {@code CLIENT REPLY ON}, which is itself answered, even after {@code CLIENT REPLY SKIP}. */
+    void repliesOn() {
+        repliesOff = false;
+        mute(false);
+        reply(ReplySink::ok);
+    }
+
+    /** Handles {@code CLIENT REPLY SKIP}: neither this nor the next command is answered. */
+    void skipNext() {
+        skipNext = !repliesOff;
+    }
+
+    /** Handles {@code RESET}: returns the connection to its initial state. */
+    void reset() {
+        info().name("");
+        info().protocol(2);
+        info().endpoint(MovingNotifier.MovingEndpointType.UNWANTED);
+        repliesOff = false;
+        skipNext = false;
+        transaction.end();
+        session.reset();
+        info().user(session.user());
+        reply(sink -> {
+            connection.buffer().mute(false);
+            connection.buffer().resp3(false);
+            sink.simple("RESET");
+        });
+    }
+
+    private void mute(boolean value) {
+        changeReplyFormat(buffer -> buffer.mute(value));
+    }
+
+    /** Ends a batch, so that the engine processes the submitted commands. */
+    void flush() {
+        if (hasUnflushedCommands) {
+            hasUnflushedCommands = false;
+            session.flush();
+        }
+    }
+
+    /** Whether the client receives only replies, and no pushed messages. */
+    boolean receivesOnlyReplies() {
+        return !session.listens();
+    }
+
+    /** Called when the client has half-closed the connection. */
+    void inputEnded() {
+        session.inputEnded();
+    }
+
+    /** Called when the client has disconnected. */
+    void closed() {
+        ended = true;
+        hasUnflushedCommands = false;
+        session.closed();
+    }
+}

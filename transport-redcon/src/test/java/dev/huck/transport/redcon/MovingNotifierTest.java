@@ -1,0 +1,76 @@
+package dev.huck.transport.redcon;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** Tests how clients are asked to move to another node. */
+class MovingNotifierTest {
+    private static final Duration DEADLINE = Duration.ofSeconds(20);
+
+    private static RawSocketClient client(TransportFixture served, String protocol, String type) throws IOException {
+        RawSocketClient wire = served.connect();
+        wire.send("HELLO " + protocol + "\r\nCLIENT MAINT_NOTIFICATIONS ON moving-endpoint-type " + type
+                + "\r\nECHO ready\r\n");
+        for (String line = wire.line(); !line.equals("ready"); ) {
+            line = wire.line();
+        }
+        return wire;
+    }
+
+    @Test
+    void clientsWithNotificationsGetMovingAndAreAwaited() throws Exception {
+        try (TransportFixture served = new TransportFixture()) {
+            RawSocketClient byAddress = client(served, "3", "internal-ip");
+            RawSocketClient byName = client(served, "3", "external-fqdn");
+            RawSocketClient byItself = client(served, "3", "none");
+            RawSocketClient old = client(served, "2", "internal-ip");
+            CompletableFuture<Void> gone =
+                    served.transport.moveClients("localhost:7482", DEADLINE).toCompletableFuture();
+            String begin = ">4\r\n$6\r\nMOVING\r\n:1\r\n:20\r\n";
+            assertEquals(begin + "$14\r\n127.0.0.1:7482\r\n", byAddress.read(begin.length() + 21));
+            assertEquals(begin + "$14\r\nlocalhost:7482\r\n", byName.read(begin.length() + 21));
+            assertEquals(begin + "_\r\n", byItself.read(begin.length() + 3));
+            assertEquals("+PONG\r\n", old.ask("PING\r\n", 7), "a RESP2 client must get no push message");
+            assertFalse(gone.isDone());
+            byAddress.close();
+            byName.close();
+            byItself.close();
+            gone.get(10, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void clientWithoutNotificationsIsNotAwaited() throws Exception {
+        try (TransportFixture served = new TransportFixture()) {
+            RawSocketClient client = served.connect();
+            assertEquals("+PONG\r\n", client.ask("PING\r\n", 7));
+            served.transport
+                    .moveClients("localhost:7482", DEADLINE)
+                    .toCompletableFuture()
+                    .get(10, TimeUnit.SECONDS);
+            assertEquals("+PONG\r\n", client.ask("PING\r\n", 7));
+        }
+    }
+
+    @Test
+    void leaveClientsSendsPendingRepliesBeforeClosing() throws Exception {
+        try (TransportFixture served = new TransportFixture()) {
+            RawSocketClient client = served.connect();
+            assertEquals("+PONG\r\n", client.ask("PING\r\n", 7));
+            CountDownLatch answers = served.engine.blockReplies();
+            client.send("PING\r\n".repeat(100));
+            await().until(() -> served.engine.batches.size() == 2);
+            served.transport.leaveClients();
+            answers.countDown();
+            assertEquals("+PONG\r\n".repeat(100), client.readToEnd());
+        }
+    }
+}
