@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Checks that the tests and planted bugs named in the tables of {@code tables/test-coverage.md},
- * {@code docs/internals/known-raft-failures.md} and the engine's {@code DESIGN.md} exist.
+ * Checks that the tests and planted bugs named in the tables of {@code tables/test-coverage.md} and
+ * {@code docs/internals/known-raft-failures.md} exist.
  */
 class NamedTestsTest {
     private static final Path PROJECT = Path.of(System.getProperty("huck.home"));
@@ -28,12 +28,11 @@ class NamedTestsTest {
 
     private static final String GUARANTEES = "Guarantees";
     private static final String DAMAGE = "Damage that can't be repaired";
-    private static final String CRASHES = "What a crash leaves of a snapshot";
+    private static final String CRASHES = "Snapshots after a crash";
     private static final String FAILURES = "Known failures of other systems";
 
     private static String pageOf(String section) {
         return switch (section) {
-            case CRASHES -> "raft-core/DESIGN.md";
             case FAILURES -> "docs/internals/known-raft-failures.md";
             default -> "testing/raft-testkit/tables/test-coverage.md";
         };
