@@ -14,8 +14,8 @@ public final class RecordedReply implements ReplySink {
     private static final byte[] EMPTY = {};
     private static final long BYTES_PER_CALL = 64;
     /**
-     * Bytes that {@code Operation.OVERHEAD} already accounts for, so that a number or a short line can be recorded even
-     * when the memory budget is used up.
+     * Bytes that {@code QueuedOperation.OVERHEAD} already accounts for, so that a number or a short line can be
+     * recorded even when the memory budget is used up.
      */
     private static final long PREPAID_BYTES = 3 * BYTES_PER_CALL;
 

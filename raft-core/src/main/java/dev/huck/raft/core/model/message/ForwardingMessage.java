@@ -57,7 +57,7 @@ public sealed interface ForwardingMessage extends PeerMessage {
      * @param consistency the consistency of a read, as its position in {@code LOW, MEDIUM, HIGH}; -1 for a write
      * @param detail for a read, the index that the state machine must have applied first; for a write, the number by
      *     which the follower recognizes the write in the log ({@code CommandOrigin}), or 0
-     * @param rank the rank of a blocking write ({@code Request.rank}), from protocol 3 on; else 0
+     * @param rank the rank of a blocking write ({@code ClientRequest.rank}), from protocol 3 on; else 0
      * @param command the command
      */
     record ForwardedCommand(long connection, int consistency, long detail, long rank, Command command) {}

@@ -11,10 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Simulates followers that forward commands to the leader. Other systems have had three kinds of bugs here:
- * <em>ProxyReentrancy</em> (a command applied twice), <em>ProxyPipeliningFuzz</em> (a reply given to another command)
- * and <em>ErrorTaxonomy</em> (a refusal of a command that was appended). Every simulation checks all replies for these
- * three bugs; this test selects runs with forwarding.
+ * Simulates followers that forward commands to the leader. Other systems have had three kinds of bugs here: a command
+ * applied twice, a reply given to another command, and a refusal of a command that was appended. Every simulation
+ * checks all replies for these three bugs; this test selects runs with forwarding.
  */
 @Tag("ci")
 class ForwardingSimulationTest {
