@@ -128,7 +128,7 @@ public final class HuckClient implements Client {
     }
 
     /**
-     * Like {@link #call(String, Object)}, with a timeout for this command alone.
+     * Like {@link #call(String, Object...)}, with a timeout for this command alone.
      *
      * @param limit how long the command may take, including retries
      * @param command the command

@@ -91,11 +91,11 @@ public final class HeapMonitor {
             if (now) {
                 LOG.warn(
                         "the heap is nearly full: {} MiB of {} are in use. Commands that need more memory are refused"
-                                + " until there is room: delete data, or restart all nodes with a larger heap (-Xmx)",
+                                + " until memory is free: delete data, or restart all nodes with a larger heap (-Xmx)",
                         liveBytes >> 20,
                         maxBytes >> 20);
             } else {
-                LOG.info("the heap has room again: {} MiB of {} are in use", liveBytes >> 20, maxBytes >> 20);
+                LOG.info("the heap has free memory again: {} MiB of {} are in use", liveBytes >> 20, maxBytes >> 20);
             }
         }
         full = now;

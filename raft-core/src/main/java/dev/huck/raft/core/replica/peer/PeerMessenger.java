@@ -18,7 +18,6 @@ import dev.huck.raft.core.replica.wire.PeerEnvelope;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,31 +41,6 @@ public final class PeerMessenger implements DigestChannel {
     public static final int MAX_ADDRESS_LENGTH = 300;
 
     private static final Logger LOG = LoggerFactory.getLogger("dev.huck.raft");
-
-    /** The metric name under which each type of message is counted. */
-    private static final ClassValue<String> METRIC_NAMES = new ClassValue<>() {
-        @Override
-        protected String computeValue(Class<?> type) {
-            String name = type.getName();
-            return name.substring(name.lastIndexOf('.') + 1)
-                    .replaceAll("^(Message|Admission)\\$", "")
-                    .replaceAll("([a-z])([A-Z])", "$1_$2")
-                    .replace('$', '_')
-                    .toLowerCase(Locale.ROOT);
-        }
-    };
-
-    private static final ClassValue<String> SENT = prefixed("sent_");
-    private static final ClassValue<String> RECEIVED = prefixed("received_");
-
-    private static ClassValue<String> prefixed(String prefix) {
-        return new ClassValue<>() {
-            @Override
-            protected String computeValue(Class<?> type) {
-                return prefix + METRIC_NAMES.get(type);
-            }
-        };
-    }
 
     private final NodeMetrics metrics;
     private final long self;
@@ -206,7 +180,7 @@ public final class PeerMessenger implements DigestChannel {
     public void send(String to, long receiver, PeerMessage message) {
         List<ByteBuffer> frame = PeerCodec.encodeInParts(new PeerEnvelope(
                 clusterId, GROUP_ID, receiver, address, incarnation, heard.applyAsLong(receiver), message));
-        metrics.add(SENT.get(message.getClass()), 1);
+        metrics.add(MessageCounterNames.of(message.getClass()).sent(), 1);
         for (ByteBuffer part : frame) {
             metrics.add("peer_bytes_sent", part.remaining());
         }
@@ -275,7 +249,7 @@ public final class PeerMessenger implements DigestChannel {
             senderAddresses.put(from, envelope.senderAddress());
         }
         onSender.accept(envelope.senderAddress());
-        metrics.add(RECEIVED.get(envelope.message().getClass()), 1);
+        metrics.add(MessageCounterNames.of(envelope.message().getClass()).received(), 1);
         metrics.add("peer_bytes_received", frame.length);
         sink.accept(envelope, envelope.message());
         return true;

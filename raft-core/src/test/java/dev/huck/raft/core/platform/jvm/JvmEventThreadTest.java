@@ -26,7 +26,7 @@ class JvmEventThreadTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 
     private final LinkedBlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
-    private final JvmEventThread stage = new JvmEventThread("a-stage", failures::add);
+    private final JvmEventThread stage = new JvmEventThread("a-thread", failures::add);
 
     @AfterEach
     void end() throws InterruptedException {
@@ -36,7 +36,7 @@ class JvmEventThreadTest {
 
     @Test
     void taskRunsOnTheEventThread() {
-        assertEquals("a-stage", thread().getName());
+        assertEquals("a-thread", thread().getName());
     }
 
     @Test
@@ -66,7 +66,7 @@ class JvmEventThreadTest {
     /** Two threads pass a task back and forth; a lost wake-up would hang the test. */
     @Test
     void sleepingThreadIsWokenByEveryTask() throws InterruptedException {
-        JvmEventThread other = new JvmEventThread("another-stage", failures::add);
+        JvmEventThread other = new JvmEventThread("another-thread", failures::add);
         CountDownLatch done = new CountDownLatch(20_000);
         bounce(stage, other, done);
         assertTrue(done.await(60, TimeUnit.SECONDS), () -> done.getCount() + " bounces to go");
@@ -232,7 +232,7 @@ class JvmEventThreadTest {
 
     @Test
     void failureHandlerThatThrowsDoesNotEndTheThread() throws InterruptedException {
-        JvmEventThread other = new JvmEventThread("another-stage", thrown -> {
+        JvmEventThread other = new JvmEventThread("another-thread", thrown -> {
             throw new IllegalStateException("the handler too");
         });
         CompletableFuture<Thread> next = new CompletableFuture<>();
@@ -250,7 +250,7 @@ class JvmEventThreadTest {
     void handlerThatRunsOutOfMemoryIsCalledAgainBeforeTheNextTask() throws Exception {
         OutOfMemoryError planned = new OutOfMemoryError("as planned");
         AtomicInteger calls = new AtomicInteger();
-        JvmEventThread other = new JvmEventThread("another-stage", thrown -> {
+        JvmEventThread other = new JvmEventThread("another-thread", thrown -> {
             if (calls.incrementAndGet() == 1) {
                 throw planned;
             }
@@ -267,7 +267,7 @@ class JvmEventThreadTest {
 
     @Test
     void threadWhoseFailureHandlerAlwaysRunsOutOfMemoryCanBeClosed() throws InterruptedException {
-        JvmEventThread other = new JvmEventThread("another-stage", thrown -> {
+        JvmEventThread other = new JvmEventThread("another-thread", thrown -> {
             throw new OutOfMemoryError("the handler too");
         });
         other.execute(() -> {

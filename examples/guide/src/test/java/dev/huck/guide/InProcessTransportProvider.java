@@ -6,14 +6,14 @@ import dev.huck.raft.api.spi.TransportProvider;
 import java.io.IOException;
 
 /** Registered in META-INF/services/dev.huck.raft.api.spi.TransportProvider. */
-public final class HallwayProvider implements TransportProvider {
+public final class InProcessTransportProvider implements TransportProvider {
     @Override
     public String name() {
-        return "hallway";
+        return "in-process";
     }
 
     @Override
     public Transport open(Options options) throws IOException {
-        return new HallwayTransport(options.address());
+        return new InProcessTransport(options.address());
     }
 }

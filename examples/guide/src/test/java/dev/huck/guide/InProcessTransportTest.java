@@ -7,16 +7,16 @@ import dev.huck.raft.testkit.cluster.TestCluster;
 import dev.huck.raft.testkit.transport.TransportContract;
 import org.junit.jupiter.api.Test;
 
-class HallwayTransportTest extends TransportContract {
+class InProcessTransportTest extends TransportContract {
     @Override
     protected TransportProvider provider() {
-        return new HallwayProvider();
+        return new InProcessTransportProvider();
     }
 
     @Test
-    void clusterReplicatesOverHallwayTransport() {
+    void clusterReplicatesOverInProcessTransport() {
         try (TestCluster cluster = TestCluster.of(3, Stock::machine)
-                .options(options -> options.transport("hallway"))
+                .options(options -> options.transport("in-process"))
                 .start()) {
             cluster.send("add", "chair", 2);
             cluster.killLeader();

@@ -18,10 +18,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * A sample transport that passes frames between nodes in one JVM. It opens no ports, so clients must use
  * {@code Node.client()}.
  */
-final class HallwayTransport implements Transport {
-    private static final Map<String, HallwayTransport> OPEN = new ConcurrentHashMap<>();
+final class InProcessTransport implements Transport {
+    private static final Map<String, InProcessTransport> OPEN = new ConcurrentHashMap<>();
     private static final AtomicInteger PORTS = new AtomicInteger(100);
-    private static final long MOST_BYTES = 32 << 20;
+    private static final long MAX_QUEUED_BYTES = 32 << 20;
 
     private final String address;
     /** The received frames: urgent lanes first, and in order of arrival within each lane. */
@@ -35,7 +35,7 @@ final class HallwayTransport implements Transport {
 
     private record Frame(Lane lane, long number, byte[] bytes) {}
 
-    HallwayTransport(String wanted) throws IOException {
+    InProcessTransport(String wanted) throws IOException {
         address = wanted.endsWith(":0") ? wanted.replaceAll("0$", "" + PORTS.incrementAndGet()) : wanted;
         if (OPEN.putIfAbsent(address, this) != null) {
             throw new IOException(address + " is in use in this JVM");
@@ -69,7 +69,7 @@ final class HallwayTransport implements Transport {
 
     @Override
     public void send(String to, Lane lane, byte[] frame) {
-        HallwayTransport peer = OPEN.get(to);
+        InProcessTransport peer = OPEN.get(to);
         if (peer != null && !closed) {
             peer.arrive(lane, frame);
         }
@@ -77,7 +77,7 @@ final class HallwayTransport implements Transport {
 
     /** Drops a frame if the queue is full; the engine sends it again. */
     private void arrive(Lane lane, byte[] frame) {
-        if (waiting.addAndGet(frame.length) > MOST_BYTES && !arrived.isEmpty()) {
+        if (waiting.addAndGet(frame.length) > MAX_QUEUED_BYTES && !arrived.isEmpty()) {
             waiting.addAndGet(-frame.length);
         } else {
             arrived.add(new Frame(lane, number.incrementAndGet(), frame));
