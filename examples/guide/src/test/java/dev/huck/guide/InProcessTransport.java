@@ -49,7 +49,7 @@ final class InProcessTransport implements Transport {
 
     @Override
     public void start(Gateway gateway) {
-        Thread thread = new Thread(() -> read(gateway), "hallway-" + address);
+        Thread thread = new Thread(() -> read(gateway), "in-process-" + address);
         thread.setDaemon(true);
         reader = thread;
         thread.start();
