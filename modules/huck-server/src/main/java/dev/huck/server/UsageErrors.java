@@ -7,10 +7,6 @@ import java.util.List;
 final class UsageErrors {
     private final List<String> messages = new ArrayList<>();
 
-    void add(String message) {
-        messages.add(message);
-    }
-
     /** Runs a validation step, and records its {@code UsageException} instead of propagating it. */
     void collect(Runnable step) {
         try {

@@ -50,9 +50,4 @@ final class WakeupTopics implements LockChangeListener {
         changed.forEach(topic -> context.signalAll(bytes(topic)));
         changed.clear();
     }
-
-    /** Whether no topic is waiting to be signalled. */
-    boolean isEmpty() {
-        return changed.isEmpty();
-    }
 }

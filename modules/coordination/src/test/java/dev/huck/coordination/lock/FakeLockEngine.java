@@ -181,11 +181,6 @@ final class FakeLockEngine {
         passed += seconds;
     }
 
-    /** Returns the real elapsed seconds, which exclude clock jumps. */
-    double passed() {
-        return passed;
-    }
-
     /** Simulates a leader change: blocked commands fail, and their clients must retry. */
     void changeLeader() {
         waiting.forEach(call -> call.answer = "CLUSTERDOWN");

@@ -61,8 +61,4 @@ public final class ManualEventThread implements EventThread {
     public long now() {
         return now;
     }
-
-    boolean isClosed() {
-        return closed;
-    }
 }

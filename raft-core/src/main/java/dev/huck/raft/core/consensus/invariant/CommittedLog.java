@@ -23,13 +23,6 @@ public final class CommittedLog {
     }
 
     /**
-     * @return the index of the entry before the first recorded entry
-     */
-    public long base() {
-        return base;
-    }
-
-    /**
      * Returns the term of a committed entry.
      *
      * @param index the entry's index, after {@link #base} and up to {@link #last}

@@ -44,18 +44,6 @@ public final class BackupFile {
         }
     }
 
-    /**
-     * Describes a backup file by reading only its header.
-     *
-     * @param file the file; stays open
-     * @param name its name, for error messages
-     * @return what the file contains, if it is intact
-     * @throws IOException as {@link #check(Disk.File, String)}
-     */
-    public static SnapshotInfo describe(Disk.File file, String name) throws IOException {
-        return SnapshotStore.info(SnapshotHeader.decode(SnapshotHeader.read(file, name), name), file.length(), name);
-    }
-
     private static BackupFile check(Disk.File file, String name, long length) throws IOException {
         SnapshotInputStream in = new SnapshotInputStream(file, name, length);
         in.verifyRest();

@@ -21,10 +21,6 @@ final class NumberSequenceMachine implements Machine {
         return machine.snapshot();
     }
 
-    static NumberSequenceMachine empty() {
-        return new NumberSequenceMachine();
-    }
-
     /** Describes the state as the first number and how many numbers follow it. */
     @Override
     public String toString() {

@@ -73,11 +73,6 @@ final class NodeStateGraph {
         return locals.size();
     }
 
-    /** Returns the number of steps that cores have executed, not counting replays. */
-    long steps() {
-        return steps;
-    }
-
     /** Returns the state of a node that starts. */
     ExploredNodeState.StepResult start(int node, DurableState durable) {
         try {

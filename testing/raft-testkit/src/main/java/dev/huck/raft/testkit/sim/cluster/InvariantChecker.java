@@ -158,10 +158,6 @@ public final class InvariantChecker implements SimLog.LogObserver {
         return applied;
     }
 
-    CommittedLog committed() {
-        return committed;
-    }
-
     public int leaders() {
         return elections.leaders();
     }

@@ -286,10 +286,6 @@ public final class SimHost {
         return newest;
     }
 
-    SimRandom random() {
-        return random;
-    }
-
     public String bootId() {
         return "boot-" + number + "-" + boot;
     }

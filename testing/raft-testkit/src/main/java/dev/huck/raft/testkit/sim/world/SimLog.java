@@ -135,10 +135,6 @@ public final class SimLog {
         return base.index() + entries.size();
     }
 
-    int size() {
-        return entries.size();
-    }
-
     long bytes() {
         return bytes;
     }
